@@ -13,6 +13,7 @@ import io.matriarch.core.cluster.RunningOperations;
 import io.matriarch.core.decision.CommandAnswer;
 import io.matriarch.core.decision.Decision;
 import io.matriarch.core.observation.RecordedObservations;
+import io.matriarch.core.testing.Scene;
 import io.matriarch.orchestrator.http.TestApi;
 import io.matriarch.orchestrator.testing.FakeClusters;
 import io.matriarch.protocol.command.ClusterCommand;
@@ -25,6 +26,7 @@ import io.matriarch.protocol.host.HostWork;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.report.DatabaseObjectsReport.Shortfall;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -107,8 +109,8 @@ final class WaitsTest {
         matriarch("apply " + inventory())
                 .endedAtOnce(
                         0,
-                        "pg-test-3 is unreachable, and takes the declaration when it returns",
-                        "in place: the roles, databases and access rules of pg-test");
+                        "pg-test-3 is unreachable, may still serve clients under the old access rules, and takes the declaration when it returns",
+                        "in place: the roles and databases of pg-test; healthy");
     }
 
     @Test
@@ -118,7 +120,46 @@ final class WaitsTest {
         showHost(work -> work.in(HostWork.Phase.DRAINED, work.since()));
         api.clusters.show(CLUSTER, row(1, "running"), row(2, "streaming"), row(3, "stopped"));
 
-        matriarch("apply " + inventory()).endedAtOnce(0, "pg-test-3 is drained");
+        matriarch("apply " + inventory())
+                .endedAtOnce(0, "pg-test-3 is drained", "the roles, databases and access rules of pg-test");
+    }
+
+    @Test
+    void anApplyDoesNotWaitForACloneOnceAnObjectHasFailedOnThePrimary() throws IOException {
+        meanwhile = () -> {};
+        api.clusters.show(CLUSTER, row(1, "running"), row(2, "streaming"), row(3, "cloning"));
+        api.clusters.lack(new Shortfall("database app: role nobody does not exist"));
+
+        matriarch("apply " + inventory() + " --timeout 30s")
+                .endedAtOnce(1, "could not be applied", "left:     pg-test-3 is cloning", "failed:   database app");
+    }
+
+    @Test
+    void aFailureThatTheSecondTryMendsDoesNotEndAnApply() throws IOException {
+        api.clusters.show(CLUSTER, row(1, "running"), row(2, "streaming"), row(3, "cloning"));
+        api.clusters.lack(new Shortfall("database app: role nobody does not exist"));
+        meanwhile = () -> api.clusters.lack();
+
+        assertThat(matriarch("apply " + inventory() + " --timeout 15s").output())
+                .contains("timed out after")
+                .doesNotContain("could not be applied");
+    }
+
+    @Test
+    void anApplyDoesNotWaitForStandbysWhoseFirstPrimaryNeverAnswered() throws IOException {
+        var scene = Scene.aDeclaredCluster()
+                .attached(2)
+                .attached(3)
+                .hostVanishes(1)
+                .after(Duration.ofHours(1))
+                .appliedAgain();
+        meanwhile = () -> {};
+        api.clusters.pretend(scene.state());
+        api.clusters.observe(LiveInputs.of(scene.state(), scene.observed(), scene.now(), Optional.empty()));
+        api.clusters.show(CLUSTER, row(1, "connecting"), row(2, "attached"), row(3, "attached"));
+
+        matriarch("apply " + inventory() + " --timeout 30s")
+                .endedAtOnce(1, "pg-test has no reachable primary", "pg-test-1 was lost before it was built");
     }
 
     @Test
@@ -262,11 +303,22 @@ final class WaitsTest {
     }
 
     @Test
-    void aReplacementIsCompletedByTheRemovalOfTheOldMember() {
-        meanwhile = () -> api.clusters.pretend(cluster.state()
-                .evolve(new InstanceRemoved(instance(3), false, cluster.live().at())));
+    void aReplacementIsCompletedOnceTheOldMemberIsRemovedAndItsSuccessorIsHealthy() {
+        meanwhile = () -> removeTheOldMemberBeside(row(4, "streaming"));
 
         matriarch("host replace pg-test-3 10.9.9.9").endedAtOnce(0, "completed");
+    }
+
+    @Test
+    void aReplacementWhoseSuccessorStillClonesIsNotReportedAsCompleted() {
+        meanwhile = () -> removeTheOldMemberBeside(row(4, "cloning"));
+
+        matriarch("host replace pg-test-3 10.9.9.9")
+                .endedAtOnce(
+                        1,
+                        "pg-test-3 was removed, but its successor pg-test-4 is not healthy",
+                        "in place: the removal of the old member",
+                        "left:     pg-test-4 on 10.10.10.14 is cloning");
     }
 
     @Test
@@ -281,6 +333,12 @@ final class WaitsTest {
     @CsvSource({"lsit, matriarch list?", "host darin, matriarch host drain?", "swichover, matriarch switchover?"})
     void aMistypedCommandIsAnsweredWithTheNearestOne(String typed, String meant) {
         matriarch(typed).endedAtOnce(2, "Did you mean: " + meant);
+    }
+
+    private void removeTheOldMemberBeside(ClusterView.Row successor) {
+        api.clusters.pretend(cluster.state()
+                .evolve(new InstanceRemoved(instance(3), false, cluster.live().at())));
+        api.clusters.show(CLUSTER, row(1, "running"), row(2, "streaming"), successor);
     }
 
     private void lose(int seq) {

@@ -1,6 +1,7 @@
 package io.matriarch.core.decision;
 
 import io.matriarch.core.observation.Contact;
+import io.matriarch.protocol.host.HostWork;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.leadership.Leadership;
 import io.matriarch.protocol.member.InstanceState;
@@ -21,12 +22,18 @@ public enum Absence {
     /** For an agent whose host answers: it may only be slow, or being replaced. */
     private static final Duration FOR_AGENT = Duration.ofSeconds(60);
 
+    /** From its declaration, for a new host that has never answered. */
+    private static final Duration FOR_BOOT = Duration.ofMinutes(2);
+
+    /** An apply is noted a moment after the members that it declares. */
+    private static final Duration SAME_APPLY = Duration.ofSeconds(5);
+
     public static Optional<Absence> of(DecisionContext context, InstanceState member) {
         // A primary without a successor goes on serving on a drained host.
         if (member.hostOrNone().phase().keepsStopped() && !context.state().isLedBy(member.id())) {
             return Optional.of(DRAINED);
         }
-        return isGone(context, member)
+        return isGone(context, member) && !mayBeBooting(context, member)
                 ? Optional.of(member.membership() == Membership.EXPECTED ? UNBUILT : LOST)
                 : Optional.empty();
     }
@@ -38,11 +45,18 @@ public enum Absence {
                 .isPresent();
     }
 
-    /** Whether that member has been absent since before {@code began}, so that its absence is no passing fault of an operation. */
+    /**
+     * Whether that member has been absent since before {@code began}, so that its absence is no passing fault of an operation. A drain
+     * counts only if it does not end by itself.
+     */
     public static boolean precedes(DecisionContext context, InstanceState member, Instant began) {
         return of(context, member)
                 .filter(why -> why == DRAINED
-                        || !context.observed()
+                        ? member.hostOrNone()
+                                .work()
+                                .filter(HostWork::awaitsOperator)
+                                .isPresent()
+                        : !context.observed()
                                 .node(member.id())
                                 .contact()
                                 .since()
@@ -59,6 +73,17 @@ public enum Absence {
                 .map("the primary %s is unreachable, and has not been replaced"::formatted);
     }
 
+    /** The apply that declares a new host waits for it until its timeout. A later one waits only while the host is very new. */
+    private static boolean mayBeBooting(DecisionContext context, InstanceState member) {
+        var isOfAnEarlierApply = context.observed()
+                .applied()
+                .filter(last -> last.at().isAfter(member.since().plus(SAME_APPLY)))
+                .isPresent();
+        return member.membership() == Membership.EXPECTED
+                && context.observed().node(member.id()).report().isEmpty()
+                && (!isOfAnEarlierApply || context.now().isBefore(member.since().plus(FOR_BOOT)));
+    }
+
     /** An agent that this orchestrator has never heard may only be waiting for its turn to be connected or installed. */
     private static boolean isGone(DecisionContext context, InstanceState member) {
         var state = context.state();
@@ -68,10 +93,11 @@ public enum Absence {
                 || (gone.hostAnswers() && !context.isUnreachableFor(id, FOR_AGENT))) {
             return false;
         }
+        var isMissed = node.report().isPresent() || node.hasFailedLogin();
         return state.isLedBy(id)
-                ? (node.report().isPresent() || state.suspicion().isPresent())
+                ? (isMissed || state.suspicion().isPresent())
                         && state.change().isEmpty()
                         && context.isUnreachableFor(id, state.settings().rto())
-                : (node.report().isPresent() || member.membership() == Membership.LOST) && context.isLost(id);
+                : (isMissed || member.membership() == Membership.LOST) && context.isLost(id);
     }
 }

@@ -1,5 +1,6 @@
 package io.matriarch.core.instance;
 
+import io.matriarch.core.decision.Absence;
 import io.matriarch.core.decision.Admission;
 import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.decision.Operation;
@@ -73,7 +74,7 @@ public record RemovalOperation(DecisionContext context, Removal removal) impleme
                 id -> outcome(id).filter(done -> done.failure().isEmpty()).isEmpty());
         return removal.deleteData()
                         && !left.isEmpty()
-                        && left.stream().allMatch(id -> outcome(id).isPresent() || context.isLost(id))
+                        && left.stream().allMatch(id -> outcome(id).isPresent() || Absence.isLost(context, id))
                 ? Optional.of("the data of %s cannot be deleted".formatted(MemberNames.names(left)))
                 : Optional.empty();
     }

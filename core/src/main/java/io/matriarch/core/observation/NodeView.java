@@ -49,10 +49,12 @@ public record NodeView(
     /** Bytes of WAL that a server applies within about a second. */
     private static final long APPLIED_SOON = 64L << 20;
 
+    private static final String UNTRIED = "not connected yet";
+
     /** An instance that has never connected. */
     public static NodeView unseen(Instant since) {
         return new NodeView(
-                new Contact.Detached(since, false, "not connected yet"),
+                new Contact.Detached(since, false, UNTRIED),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
@@ -114,6 +116,22 @@ public record NodeView(
 
     public NodeView withActivity(String what) {
         return withStep(Optional.of(what));
+    }
+
+    /** After one more failed attempt to connect. An agent that has reported keeps the reason of its loss. */
+    public NodeView failedAgain(String why) {
+        return (contact instanceof Contact.Detached gone && report.isEmpty()
+                        ? withContact(new Contact.Detached(gone.since(), gone.hostAnswers(), why))
+                        : this)
+                .withActivity(why);
+    }
+
+    /** Of an agent that has never reported: whether a login to its host has failed, and no later one has begun to install it. */
+    public boolean hasFailedLogin() {
+        return contact instanceof Contact.Detached(var _, var hostAnswers, var why)
+                && !hostAnswers
+                && !why.equals(UNTRIED)
+                && step.orElse(why).equals(why);
     }
 
     public boolean isAttached() {

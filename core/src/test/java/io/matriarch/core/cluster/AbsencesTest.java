@@ -8,18 +8,26 @@ import io.matriarch.core.decision.Absence;
 import io.matriarch.core.testing.Scene;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.HostEvents.HostWorkChanged;
+import io.matriarch.protocol.event.InstanceEvents.InstanceAdded;
+import io.matriarch.protocol.event.LifecycleEvents.ClusterRemovalStarted;
 import io.matriarch.protocol.event.RolloutEvents.RolloutStarted;
 import io.matriarch.protocol.handover.HandoverStep;
+import io.matriarch.protocol.host.HostJob;
 import io.matriarch.protocol.host.HostOrder;
 import io.matriarch.protocol.host.HostWork;
+import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.report.ParameterReport;
+import io.matriarch.protocol.spec.DeclaredRole;
+import io.matriarch.protocol.spec.InstanceSpec;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Whom a command stops waiting for, and whom it does not. */
 final class AbsencesTest {
@@ -91,6 +99,73 @@ final class AbsencesTest {
         assertThat(absences(withPendingRestart(scene)).blocked()).isEmpty();
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"STOPPING", "DRAINED", "PATCHING", "PATCHED", "REBOOTING"})
+    void aMaintenanceEndsByItselfAndBlocksNoRestart(HostWork.Phase phase) {
+        var scene = outOfService(Optional.of(new HostJob(true, true)), phase);
+
+        assertThat(absences(withPendingRestart(rollingOut(scene))).blocked()).isEmpty();
+    }
+
+    @Test
+    void aDrainThatAwaitsAnOperatorBlocksARestart() {
+        var scene = outOfService(Optional.empty(), HostWork.Phase.DRAINED);
+
+        assertThat(absences(withPendingRestart(rollingOut(scene))).blocked()).containsOnlyKeys("rollout");
+    }
+
+    @Test
+    void aDeletionGivesAStalledAgentAMinute() {
+        var scene = aCluster();
+        var removal = new OperationId("removal");
+        scene.happened(new ClusterRemovalStarted(removal, true, scene.now()))
+                .workEnded(1, removal, Optional.empty())
+                .workEnded(2, removal, Optional.empty())
+                .agentVanishes(3)
+                .after(Duration.ofSeconds(59));
+        assertThat(absences(scene).blocked()).isEmpty();
+
+        assertThat(absences(scene.after(Duration.ofSeconds(1))).blocked().values())
+                .containsExactly("the data of pg-test-3 cannot be deleted");
+    }
+
+    @Test
+    void onlyTheApplyThatDeclaresANewHostWaitsForIt() {
+        var scene = withNewMember().hostVanishes(4).after(Duration.ofMinutes(9));
+        assertThat(absences(scene).members()).isEmpty();
+
+        assertThat(absences(scene.appliedAgain()).members()).isEqualTo(Map.of(instance(4), Absence.UNBUILT));
+    }
+
+    @Test
+    void aLaterApplyGivesANewHostTwoMinutesFromItsDeclaration() {
+        var scene = withNewMember().hostVanishes(4).after(Duration.ofMinutes(1)).appliedAgain();
+        assertThat(absences(scene).members()).isEmpty();
+
+        assertThat(absences(scene.after(Duration.ofMinutes(1))).members()).containsOnlyKeys(instance(4));
+    }
+
+    @Test
+    void anotherOrchestratorFindsAnUnbuiltMemberLostOnceItsLoginHasFailed() {
+        var scene = withNewMember()
+                .anotherOrchestratorStarts()
+                .after(Duration.ofMinutes(5))
+                .appliedAgain();
+        assertThat(absences(scene).members()).as("no login was tried").isEmpty();
+
+        scene.hostVanishes(4).seen(4, node -> node.failedAgain("the connection timed out"));
+        assertThat(absences(scene).members()).isEqualTo(Map.of(instance(4), Absence.UNBUILT));
+    }
+
+    @Test
+    void aNewHostThatAnswersAtLastIsWaitedForAgain() {
+        var scene = withNewMember().hostVanishes(4).after(Duration.ofHours(1)).appliedAgain();
+
+        assertThat(absences(scene.seen(4, node -> node.withActivity("uploading the agent")))
+                        .members())
+                .isEmpty();
+    }
+
     @Test
     void aReleaseIsBlockedByALostPrimary() {
         var cluster = ModelCluster.managed(false).commanded(new ClusterCommand.Release(true));
@@ -111,6 +186,21 @@ final class AbsencesTest {
                         .blocked()
                         .values())
                 .containsExactly("the primary is unreachable or stopped");
+    }
+
+    private static Scene withNewMember() {
+        var scene = aCluster();
+        var spec = new InstanceSpec(instance(4), new NodeAddress("10.10.10.14"), DeclaredRole.REPLICA);
+        return scene.happened(new InstanceAdded(spec, scene.now()))
+                .after(Duration.ofMillis(1))
+                .appliedAgain();
+    }
+
+    private static Scene outOfService(Optional<HostJob> job, HostWork.Phase phase) {
+        var scene = aCluster();
+        var order = new HostOrder(new OperationId("host"), job, Optional.empty(), false);
+        var work = new HostWork(order, phase, scene.now(), Optional.empty(), Optional.empty());
+        return scene.happened(new HostWorkChanged(instance(3), work, scene.now()));
     }
 
     private static Scene rollingOut(Scene scene) {

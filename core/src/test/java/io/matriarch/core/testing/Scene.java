@@ -7,6 +7,7 @@ import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.failover.Assessment;
 import io.matriarch.core.failover.FailoverPolicy;
 import io.matriarch.core.observation.LeaderWatch.LeaderKey;
+import io.matriarch.core.observation.NodeView;
 import io.matriarch.core.observation.Observations;
 import io.matriarch.core.observation.StoredStandbys;
 import io.matriarch.protocol.command.ClusterCommand;
@@ -63,6 +64,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -266,6 +268,17 @@ public final class Scene {
     /** The host lets us in, the agent is gone. */
     public Scene agentVanishes(int seq) {
         observed = observed.with(instance(seq), node -> node.detached(now, true, "no agent"));
+        return this;
+    }
+
+    /** An inventory is applied that changes nothing. */
+    public Scene appliedAgain() {
+        observed = observed.applied(declaration(), now);
+        return this;
+    }
+
+    public Scene seen(int seq, UnaryOperator<NodeView> change) {
+        observed = observed.with(instance(seq), change);
         return this;
     }
 

@@ -24,7 +24,8 @@ final class NodeObservations {
             case NodeEvent.Attached n -> observed.with(id, node -> node.attached(now));
             case NodeEvent.Reported n -> ReportIntake.add(state, observed, id, n.report(), now);
             case NodeEvent.Detached n -> observed.with(id, node -> node.detached(now, hostAnswers(n.reach()), n.why()));
-            case NodeEvent.Progress n -> observed.with(id, node -> node.withActivity(n.step()));
+            case NodeEvent.Progress n ->
+                observed.with(id, node -> n.failed() ? node.failedAgain(n.step()) : node.withActivity(n.step()));
             case NodeEvent.StaleEpoch n -> observed;
             case NodeEvent.Upgrade n -> observed;
             case NodeEvent.Rejected n -> observed;

@@ -32,8 +32,13 @@ public sealed interface NodeEvent {
      */
     record Detached(InstanceId instance, Reach reach, String why) implements NodeEvent {}
 
-    /** A step of the connection, for display. */
-    record Progress(InstanceId instance, String step) implements NodeEvent {}
+    /** A step of the connection, or if {@code failed} the reason why one more attempt has failed. */
+    record Progress(InstanceId instance, String step, boolean failed) implements NodeEvent {
+        /** A step of an attempt that has not failed. */
+        public Progress(InstanceId instance, String step) {
+            this(instance, step, false);
+        }
+    }
 
     /** The agent has accepted a higher epoch than it was offered: a later leadership is under way. */
     record StaleEpoch(InstanceId instance, Epoch offered, Epoch accepted) implements NodeEvent {}

@@ -364,7 +364,7 @@ public final class NodeSupervisor extends AbstractBehavior<NodeCommand> {
     private void tellDetached(Reach reach, String why, String next) {
         if (toldDetached.filter(told -> told == reach).isPresent()) {
             LOG.debug("{} is still unreachable: {}", instance(), why);
-            parent.accept(new NodeEvent.Progress(instance(), why));
+            parent.accept(new NodeEvent.Progress(instance(), why, true));
         } else {
             LOG.info("no connection to the agent of {}: {}; {}", instance(), why, next);
             toldDetached = Optional.of(reach);

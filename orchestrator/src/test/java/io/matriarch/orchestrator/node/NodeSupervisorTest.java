@@ -405,7 +405,7 @@ class NodeSupervisorTest {
     /** No news: a step on a way that the parent knows to be closed. */
     private void failed(int number) {
         link(number).lose(Reach.HOST_UNREACHABLE);
-        parent.expectMessage(new NodeEvent.Progress(INSTANCE, "so it was told"));
+        parent.expectMessage(new NodeEvent.Progress(INSTANCE, "so it was told", true));
     }
 
     private void opensAfter(Duration delay, int number) {

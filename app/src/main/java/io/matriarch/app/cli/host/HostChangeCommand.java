@@ -1,5 +1,6 @@
 package io.matriarch.app.cli.host;
 
+import io.matriarch.app.cli.client.Paths;
 import io.matriarch.app.cli.client.PlannedCommand;
 import io.matriarch.app.cli.client.ServerClient;
 import io.matriarch.app.cli.operation.Standing;
@@ -9,6 +10,7 @@ import io.matriarch.app.cli.shell.ExitCode;
 import io.matriarch.app.cli.shell.InterruptMessage;
 import io.matriarch.app.cli.shell.ServerRetry;
 import io.matriarch.app.cli.shell.Shell;
+import io.matriarch.orchestrator.wire.ClusterBody;
 import io.matriarch.orchestrator.wire.HostsBody;
 import java.time.Duration;
 import java.util.HashMap;
@@ -96,11 +98,15 @@ abstract class HostChangeCommand extends PlannedCommand {
                 return seen;
             }
             shell().rest(POLL);
-            seen = seen.seeing(new ServerRetry(shell())
+            var before = seen;
+            seen = new ServerRetry(shell())
                     .askUntil(
                             Math.min(giveUpAt, shell().deadline(WITHOUT_SERVER)),
-                            () -> server.get(HostCommand.HOSTS, HostsBody.class))
-                    .hosts());
+                            () -> before.seeing(
+                                    server.get(HostCommand.HOSTS, HostsBody.class)
+                                            .hosts(),
+                                    cluster -> server.get(Paths.cluster(cluster), ClusterBody.class)
+                                            .rows()));
         }
     }
 }

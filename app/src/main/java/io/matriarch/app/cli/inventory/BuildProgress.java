@@ -7,6 +7,7 @@ import io.matriarch.app.cli.shell.CliFailure;
 import io.matriarch.app.cli.shell.ExitCode;
 import io.matriarch.app.cli.shell.ServerRetry;
 import io.matriarch.app.cli.shell.Shell;
+import io.matriarch.core.decision.Absence;
 import io.matriarch.core.text.Amounts;
 import io.matriarch.orchestrator.wire.ApplyBody;
 import io.matriarch.orchestrator.wire.ClusterBody;
@@ -21,7 +22,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
@@ -71,7 +71,7 @@ final class BuildProgress {
      *     server continues regardless
      */
     List<RowBody> await(ApplyBody plan, Duration timeout, long giveUpAt) {
-        var triesUntil = Long.MAX_VALUE;
+        var triesUntil = new HashMap<ShortfallBody, Long>();
         var synchronousBy = Long.MAX_VALUE;
         while (true) {
             var seen = look(plan, giveUpAt);
@@ -105,14 +105,14 @@ final class BuildProgress {
                 }
                 return seen.rows();
             }
-            if (!seen.isTried()) {
-                triesUntil = Long.MAX_VALUE;
-            } else if (!seen.obstacles().isEmpty()) {
+            if (seen.isTried() && !seen.obstacles().isEmpty()) {
                 throw CliFailure.failed("%s; the server continues when that has changed, see matriarch risk%s"
                         .formatted(String.join(", ", seen.obstacles()), seen.standing()));
-            } else if (triesUntil == Long.MAX_VALUE) {
-                triesUntil = shell.deadline(SECOND_TRY);
-            } else if (shell.isPast(triesUntil)) {
+            }
+            var failures = seen.knownFailures();
+            triesUntil.keySet().retainAll(failures);
+            failures.forEach(failure -> triesUntil.putIfAbsent(failure, shell.deadline(SECOND_TRY)));
+            if (triesUntil.values().stream().anyMatch(shell::isPast)) {
                 throw CliFailure.failed("some declared objects could not be applied; the server retries periodically"
                         + seen.standing());
             }
@@ -172,7 +172,11 @@ final class BuildProgress {
             rows.addAll(body.rows());
             fallbacks.addAll(fallbacks(body));
             absent.addAll(body.absent());
-            if (body.absent().stream().anyMatch(member -> body.leader().equals(Optional.of(member.instance())))) {
+            // The standbys of a new cluster would wait for ever for a first primary that is not built.
+            if (body.absent().stream()
+                    .anyMatch(member -> body.leader()
+                            .map(member.instance()::equals)
+                            .orElseGet(() -> member.is(Absence.UNBUILT) && declared.contains(member.instance())))) {
                 withoutPrimary.add(body.name());
             }
             pending.addAll(body.contents().pending());

@@ -62,6 +62,20 @@ record BuildStatus(
         return sentences(shortfalls.stream().filter(lack -> !lack.wantsSoftware()));
     }
 
+    /** The failures that no wait for another member can mend: those of a healthy primary, and all once everything was tried. */
+    Set<ShortfallBody> knownFailures() {
+        var isTried = isTried();
+        var primaries = appliedPrimaries().map(RowBody::instance).collect(Collectors.toSet());
+        return shortfalls.stream()
+                .filter(lack -> !lack.wantsSoftware() && (isTried || primaries.contains(lack.instance())))
+                .collect(Collectors.toSet());
+    }
+
+    private Stream<RowBody> appliedPrimaries() {
+        return rows.stream()
+                .filter(row -> row.role().equals("leader") && row.isHealthy() && !pending.contains(row.instance()));
+    }
+
     List<String> lacksSoftwareFor() {
         return sentences(shortfalls.stream().filter(ShortfallBody::wantsSoftware));
     }
@@ -85,7 +99,11 @@ record BuildStatus(
         return rows.stream()
                 .flatMap(row -> absence(row).stream()
                         .map(why -> "%s is %s, and takes the declaration when it returns"
-                                .formatted(row.instance(), why.is(Absence.DRAINED) ? "drained" : row.state())))
+                                .formatted(
+                                        row.instance(),
+                                        why.is(Absence.DRAINED)
+                                                ? "drained"
+                                                : "unreachable, may still serve clients under the old access rules")))
                 .toList();
     }
 
@@ -107,18 +125,32 @@ record BuildStatus(
     /** Empty if nothing is. Only a primary tells of roles and databases. */
     String inPlace() {
         var lacking = shortfalls.stream().map(ShortfallBody::instance).collect(Collectors.toSet());
-        var applied = rows.stream()
-                .filter(row -> row.role().equals("leader") && row.isHealthy())
-                .filter(row -> !pending.contains(row.instance()) && !lacking.contains(row.instance()))
+        var unconfirmed = rows.stream()
+                .filter(this::mayHaveOldRules)
                 .map(RowBody::cluster)
-                .toList();
+                .collect(Collectors.toSet());
+        var byOldRules = appliedPrimaries()
+                .filter(row -> !lacking.contains(row.instance()))
+                .map(RowBody::cluster)
+                .collect(Collectors.partitioningBy(unconfirmed::contains));
+        var applied = byOldRules.getOrDefault(false, List.of());
+        var withoutRules = byOldRules.getOrDefault(true, List.of());
         var healthy =
                 rows.stream().filter(RowBody::isHealthy).map(RowBody::instance).toList();
         return Stream.of(
                         applied.isEmpty() ? "" : "the roles, databases and access rules of " + abridged(applied),
+                        withoutRules.isEmpty() ? "" : "the roles and databases of " + abridged(withoutRules),
                         healthy.isEmpty() ? "" : "healthy instances: " + abridged(healthy))
                 .filter(words -> !words.isEmpty())
                 .collect(Collectors.joining("; "));
+    }
+
+    /** Roles and databases are replicated, but each agent writes the access rules of its own server, which can outlive it. */
+    private boolean mayHaveOldRules(RowBody row) {
+        return absence(row)
+                .map(why -> !why.is(Absence.DRAINED))
+                .orElseGet(
+                        () -> row.state().equals("unreachable") || row.state().equals("connecting"));
     }
 
     /** Indented lines on what is in place and what is left. */
