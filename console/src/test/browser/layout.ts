@@ -9,8 +9,7 @@ export function unreadableTexts(): string[] {
     const node = walker.currentNode;
     const text = node.textContent?.trim() ?? "";
     const element = node.parentElement;
-    // The timeline's bands are as wide as their incidents, which the table below them lists in full.
-    if (!text || !element?.checkVisibility() || element.closest(".bands")) continue;
+    if (!text || !element?.checkVisibility()) continue;
     const range = document.createRange();
     range.selectNodeContents(node);
     const lines = [...range.getClientRects()];

@@ -1,4 +1,4 @@
-import { useRef, useState } from "react";
+import { Fragment, useRef, useState } from "react";
 import { clusterPath } from "../api/client";
 import { type Resource, useResource } from "../api/resource";
 import type { Cluster, ReplayedClusterState, Service, State } from "../api/types";
@@ -73,7 +73,14 @@ function Copyable({ text, what }: { text: string; what: string }) {
   };
   return (
     <div className="copyable">
-      <code ref={code}>{text}</code>
+      <code ref={code}>
+        {text.split(/(?<=[,?@])/).map((part, index) => (
+          <Fragment key={index}>
+            {part}
+            <wbr />
+          </Fragment>
+        ))}
+      </code>
       <button aria-label={`${label}: ${what}`} onClick={copy} onBlur={() => setLabel("Copy")}>
         {label}
       </button>

@@ -117,7 +117,7 @@ function Slider({
             title={`${dateTime(incident.started_at)}: ${incident.summary}`}
             tabIndex={-1}
           >
-            {incident.kind}
+            <span>{incident.kind}</span>
           </a>
         ))}
       </div>
