@@ -24,6 +24,7 @@ BENCHMARKS = {
     "backups": "backups --only backup,restore,archive,drill --scale 68 --out",
     "footprint": "footprint --only matriarch-async,patroni-fast --settle 240 --out",
     "scrape": "scrape --samples 3",
+    "activity": "activity",
     "fleet": "fleet --clusters 100 200 --unreachable 0 --out",
     "spread": "fleet --clusters 150 --orchestrators 2 --unreachable 0 --out",
     "storm": "fleet --clusters --unreachable 0 --real 12 --out",

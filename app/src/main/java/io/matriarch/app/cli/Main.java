@@ -2,6 +2,7 @@ package io.matriarch.app.cli;
 
 import io.matriarch.app.cli.access.CaCommand;
 import io.matriarch.app.cli.access.TokenCommand;
+import io.matriarch.app.cli.activity.ActivityCommand;
 import io.matriarch.app.cli.backup.BackupCommand;
 import io.matriarch.app.cli.backup.BackupsCommand;
 import io.matriarch.app.cli.backup.RestoreCommand;
@@ -162,6 +163,7 @@ public final class Main implements Runnable {
             new ReleaseCommand(shell),
             new ListCommand(shell),
             new ServicesCommand(shell),
+            new ActivityCommand(shell),
             new ReconnectCommand(shell),
             new SwitchoverCommand(shell),
             new FailoverCommand(shell),

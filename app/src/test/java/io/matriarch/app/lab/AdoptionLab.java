@@ -105,11 +105,12 @@ final class AdoptionLab implements AutoCloseable {
         useOfDebian13("/usr/sbin/pgbouncer");
     }
 
-    /** The same for any one program. */
+    /** The same for any program. */
     void useOfDebian13(String program) throws IOException, InterruptedException {
         var directory = "/var/cache/matriarch-" + Path.of(program).getFileName();
         install("../scripts/debian-13-program", program, directory);
-        sshdSettings = "SetEnv PATH=%s/bin:/usr/local/bin:/usr/bin:/bin\n".formatted(directory);
+        sshdSettings = (sshdSettings.isEmpty() ? "SetEnv PATH=/usr/local/bin:/usr/bin:/bin\n" : sshdSettings)
+                .replace("PATH=", "PATH=%s/bin:".formatted(directory));
     }
 
     /** Runs a download, which may take as long as the test's own timeout. */
@@ -191,6 +192,15 @@ final class AdoptionLab implements AutoCloseable {
     ClusterBody cluster(String name) {
         try (var own = new OrchestratorApi(api.base(), new ClusterName(name), TOKEN)) {
             return own.cluster();
+        }
+    }
+
+    /** The body of the API's answer. */
+    byte[] get(String path) throws IOException {
+        var request = api.base().resolve(path).toURL().openConnection();
+        request.setRequestProperty("Authorization", "Bearer " + TOKEN);
+        try (var body = request.getInputStream()) {
+            return body.readAllBytes();
         }
     }
 

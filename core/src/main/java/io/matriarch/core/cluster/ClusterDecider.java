@@ -25,6 +25,7 @@ import io.matriarch.core.upgrade.MajorUpgradeDecider;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.CommandRequest;
 import io.matriarch.protocol.command.Refusal;
+import io.matriarch.protocol.event.ActivityEvents.SessionEndOrdered;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterResumed;
 import io.matriarch.protocol.event.LifecycleEvents.CommandRefused;
@@ -133,6 +134,7 @@ public final class ClusterDecider {
             case ClusterCommand.RemoveInstance c -> Optional.of(c.instance());
             case ClusterCommand.Restart c -> Optional.of(c.instance());
             case ClusterCommand.Reinit c -> Optional.of(c.instance());
+            case ClusterCommand.EndSession c -> Optional.of(c.instance());
             case ClusterCommand.Switchover c -> c.candidate();
             case ClusterCommand.Failover c -> c.candidate();
             case ClusterCommand.StartJob c -> c.instance();
@@ -198,6 +200,7 @@ public final class ClusterDecider {
             case ClusterCommand.StartJob c -> new JobDecider(context, c).decide();
             case ClusterCommand.Site c -> new SiteDecider(context).decide(c.request());
             case ClusterCommand.Host c -> new HostDecider(context, RULES, c.instance()).decide(c.request());
+            case ClusterCommand.EndSession c -> accepted(new SessionEndOrdered(c.instance(), c.order(), now));
             case ClusterCommand.Rotate c -> RotationProgress.start(context);
             case ClusterCommand.Abort c -> RunningOperations.abort(context, c);
         };

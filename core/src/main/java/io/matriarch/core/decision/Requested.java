@@ -37,7 +37,7 @@ public enum Requested {
     ROTATE,
     /** A planned switch of sites. Its later steps wait for the cluster themselves, and count as a {@link #NOTE}. */
     SITE_SWITCH,
-    /** Needs no agent: a cancelled schedule, a recorded refusal. */
+    /** Needs no agent: a cancelled schedule, a recorded refusal, an order to end a session. */
     RECORD,
     /** An {@code apply} that moves the cluster to another etcd. */
     MOVE_ETCD;
@@ -56,7 +56,7 @@ public enum Requested {
             case ClusterCommand.Resume _ -> RESUME;
             case ClusterCommand.Restart _, ClusterCommand.Reinit _ -> RESTART_OR_REINIT;
             case ClusterCommand.Maintain maintain -> maintain.due().isPresent() ? NOTE : of(maintain.what());
-            case ClusterCommand.CancelSchedule _, ClusterCommand.Unsupported _ -> RECORD;
+            case ClusterCommand.CancelSchedule _, ClusterCommand.Unsupported _, ClusterCommand.EndSession _ -> RECORD;
             case ClusterCommand.AbortRestart _ -> NOTE;
             case ClusterCommand.Abort _ -> ABORT;
             case ClusterCommand.UpgradeMajor upgrade ->

@@ -4,9 +4,11 @@ import io.matriarch.core.catalog.CatalogPlans;
 import io.matriarch.core.decision.CommandDecider;
 import io.matriarch.core.decision.Decision;
 import io.matriarch.core.decision.DecisionContext;
+import io.matriarch.core.decision.Harm;
 import io.matriarch.core.decision.Plan;
 import io.matriarch.core.replication.CommitWarning;
 import io.matriarch.core.rollout.MaintenanceDecider;
+import io.matriarch.protocol.activity.SessionOrder;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.event.CatalogEvents.CatalogChangeOrdered;
 import io.matriarch.protocol.event.ClusterEvent;
@@ -133,6 +135,7 @@ public final class Planner {
                         "the present passwords of the superuser, the replication role and the monitoring role");
             }
             case ClusterCommand.Abort c -> abort(c);
+            case ClusterCommand.EndSession c -> endSession(c);
             case ClusterCommand.StartJob _ -> plan.events(JobStarted.class).forEach(job -> plan.step("%s", job.plan()));
             case ClusterCommand.Site c -> data.site(c.request(), events);
             case ClusterCommand.Host(var id, var request, var _) -> {
@@ -202,6 +205,20 @@ public final class Planner {
         state.scheduled()
                 .forEach(schedule -> plan.warn("the scheduled %s does not run while the cluster is paused"
                         .formatted(schedule.what().words())));
+    }
+
+    /** The order names the session, so consent to it covers no other. */
+    private void endSession(ClusterCommand.EndSession command) {
+        var order = command.order();
+        plan.step("%s", order.words(command.instance()));
+        var effect = order.action() == SessionOrder.Action.CANCEL
+                ? "the statement of %s fails, and so does its transaction; the session stays connected"
+                : command.committing()
+                        ? "%s is disconnected without an answer to its commit, which becomes visible although no standby has confirmed it"
+                        : "%s is disconnected, and a transaction that it has open is rolled back";
+        var sentence = effect.formatted(order.session());
+        plan.clients("%s", sentence);
+        plan.harm(Harm.Kind.ENDS_TRANSACTIONS, command, sentence);
     }
 
     private void resume() {

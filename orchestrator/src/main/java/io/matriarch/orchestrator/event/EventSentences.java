@@ -2,6 +2,7 @@ package io.matriarch.orchestrator.event;
 
 import io.matriarch.core.text.Amounts;
 import io.matriarch.orchestrator.inventory.PlanStep;
+import io.matriarch.protocol.event.ActivityEvents.SessionEndOrdered;
 import io.matriarch.protocol.event.CatalogEvents.CatalogChangeAbandoned;
 import io.matriarch.protocol.event.CatalogEvents.CatalogChangeOrdered;
 import io.matriarch.protocol.event.CatalogEvents.CatalogChanged;
@@ -170,6 +171,7 @@ public final class EventSentences {
             case CatalogRepaired e -> CatalogSentences.of(e);
             case ConsumerStopped e -> e.finding().ahead();
             case ConsumerUnverified e -> e.finding().unverified();
+            case SessionEndOrdered e -> "ordered to " + e.order().words(e.instance());
             case ArchiveGapFound e -> e.gap().sentence();
             case InstanceHealthChanged e ->
                 e.ailment()
@@ -325,7 +327,7 @@ public final class EventSentences {
                     ArchiveGapFound _ -> List.of();
             case EtcdMoveAdvanced _, EtcdMoveEnded _, TerminationDecided _, ClockCorrected _ -> List.of();
             case CatalogChangeOrdered _, CatalogChangeAbandoned _, CatalogRepaired _ -> List.of();
-            case ConsumerStopped _, ConsumerUnverified _ -> List.of();
+            case ConsumerStopped _, ConsumerUnverified _, SessionEndOrdered _ -> List.of();
             case CatalogChanged e -> CatalogSentences.details(e);
             case BranchOpened e -> IntegritySentences.details(e.result());
             case JobEnded e -> IntegritySentences.details(e.result());

@@ -11,6 +11,7 @@ import io.matriarch.etcd.runtime.Pause;
 import io.matriarch.etcd.runtime.RandomIds;
 import io.matriarch.etcd.runtime.SecureRandoms;
 import io.matriarch.orchestrator.access.TokenVerifier;
+import io.matriarch.orchestrator.activity.ActivityResource;
 import io.matriarch.orchestrator.apply.ApplyPorts;
 import io.matriarch.orchestrator.apply.ApplyResource;
 import io.matriarch.orchestrator.apply.DeclaredSecrets;
@@ -74,6 +75,7 @@ public final class HttpApi implements AutoCloseable {
         ports.tls().authority().ifPresent(authority -> metrics.reportCaExpiry(authority.notAfter()));
         var access = ports.access();
         this.routes = routes(ports, journal, metrics, new JournalResource(backup, access.audit(), blocking));
+        routes.addAll(new ActivityResource(ports.gateway(), ports.inspector(), Ticker.system(), blocking).routes());
         routes.addAll(new TokenResource(access.tokens(), ports.clock(), SecureRandoms.system(), blocking)
                 .routes(this::routes, settings.token().isPresent()));
         var served = new ArrayList<>(routes);

@@ -9,6 +9,7 @@ import com.networknt.schema.InputFormat;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
 import io.matriarch.orchestrator.testing.FakeClusters;
+import io.matriarch.orchestrator.testing.SampleSessions;
 import io.matriarch.orchestrator.testing.Sites;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
@@ -58,6 +59,8 @@ class OpenApiTest {
     @BeforeAll
     void start() throws Exception {
         api = TestApi.start();
+        api.inspector.answers =
+                (_, asked) -> SampleSessions.answer(asked, SampleSessions.holder(), SampleSessions.waiter());
         document = api.get("/v1/openapi.json").json();
     }
 
@@ -266,6 +269,7 @@ class OpenApiTest {
         String path(String cluster) {
             return template.replace("{name}", cluster)
                     .replace("{id}", cluster + "-2")
+                    .replace("{pid}", Integer.toString(SampleSessions.WAITER))
                     .replace("{token}", "alice");
         }
 

@@ -1,5 +1,6 @@
 package io.matriarch.persistence.projection;
 
+import io.matriarch.protocol.event.ActivityEvents.SessionEndOrdered;
 import io.matriarch.protocol.event.CatalogEvents.CatalogChangeAbandoned;
 import io.matriarch.protocol.event.CatalogEvents.CatalogChangeOrdered;
 import io.matriarch.protocol.event.CatalogEvents.CatalogChanged;
@@ -157,7 +158,7 @@ public final class EventTags {
             case EtcdMoveAdvanced _, EtcdMoveEnded _, TerminationDecided _, ClockCorrected _ -> ADMINISTRATION;
             case CatalogChangeOrdered _, CatalogChanged _, CatalogChangeAbandoned _, CatalogRepaired _ ->
                 ADMINISTRATION;
-            case ConsumerStopped _, ConsumerUnverified _ -> ADMINISTRATION;
+            case ConsumerStopped _, ConsumerUnverified _, SessionEndOrdered _ -> ADMINISTRATION;
             case StandbySetChosen e -> MEMBERSHIP;
             case InstanceTaskStarted e -> TASK;
             case InstanceTaskCompleted e -> TASK;

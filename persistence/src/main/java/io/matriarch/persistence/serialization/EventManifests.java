@@ -1,6 +1,7 @@
 package io.matriarch.persistence.serialization;
 
 import io.matriarch.persistence.evolution.Manifest;
+import io.matriarch.protocol.event.ActivityEvents.SessionEndOrdered;
 import io.matriarch.protocol.event.CatalogEvents.CatalogChangeAbandoned;
 import io.matriarch.protocol.event.CatalogEvents.CatalogChangeOrdered;
 import io.matriarch.protocol.event.CatalogEvents.CatalogChanged;
@@ -132,6 +133,7 @@ public final class EventManifests {
         name(CatalogRepaired.class, "catalog-repaired", 1);
         name(ConsumerStopped.class, "consumer-stopped", 1);
         name(ConsumerUnverified.class, "consumer-unverified", 1);
+        name(SessionEndOrdered.class, "session-end-ordered", 1);
         name(EtcdMoveAdvanced.class, "etcd-move-advanced", 1);
         name(EtcdMoveEnded.class, "etcd-move-ended", 1);
         name(ClockCorrected.class, "clock-corrected", 1);

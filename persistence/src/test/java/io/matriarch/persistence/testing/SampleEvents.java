@@ -1,11 +1,13 @@
 package io.matriarch.persistence.testing;
 
+import io.matriarch.protocol.activity.SessionOrder;
 import io.matriarch.protocol.backup.ArchiveHealth;
 import io.matriarch.protocol.backup.DrillSpec;
 import io.matriarch.protocol.catalog.CatalogOrder;
 import io.matriarch.protocol.catalog.CatalogReport;
 import io.matriarch.protocol.disk.DiskStep;
 import io.matriarch.protocol.etcd.EtcdMove;
+import io.matriarch.protocol.event.ActivityEvents.SessionEndOrdered;
 import io.matriarch.protocol.event.CatalogEvents.CatalogChangeAbandoned;
 import io.matriarch.protocol.event.CatalogEvents.CatalogChangeOrdered;
 import io.matriarch.protocol.event.CatalogEvents.CatalogChanged;
@@ -418,6 +420,18 @@ public final class SampleEvents {
                 new ConsumerUnverified(
                         ONE,
                         new ConsumerFinding("audit", new Timeline(2), Lsn.parse("0/3000060"), Optional.empty()),
+                        at(31)),
+                new SessionEndOrdered(
+                        ONE,
+                        new SessionOrder(
+                                SessionOrder.Action.CANCEL,
+                                4711,
+                                at(20),
+                                Optional.of(at(30)),
+                                Optional.of(at(29)),
+                                Optional.of("app"),
+                                Optional.of("shop"),
+                                Optional.of("10.0.0.7:40312")),
                         at(31)),
                 new CatalogRepaired(
                         ONE, new CatalogReport.Repair(at(30), List.of("ALTER ROLE postgres LOGIN")), at(31)),

@@ -1,5 +1,6 @@
 package io.matriarch.protocol.activity;
 
+import io.matriarch.protocol.value.Schema;
 import java.time.Duration;
 
 /**
@@ -15,6 +16,7 @@ import java.time.Duration;
  * @param busyServers server connections that have a client
  * @param idleServers server connections that have none
  */
+@Schema("Pool")
 public record Pool(
         int port,
         String database,

@@ -1,5 +1,6 @@
 package io.matriarch.protocol.activity;
 
+import io.matriarch.protocol.value.Schema;
 import io.matriarch.protocol.value.Withers;
 import java.time.Instant;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.Optional;
  * @param omitted how many more there are
  * @param vacuumBlockers what keeps VACUUM from removing dead rows, the oldest first
  */
+@Schema("ServerActivity")
 @Withers
 public record ServerActivity(
         Instant at,

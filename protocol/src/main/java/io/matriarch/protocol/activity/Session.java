@@ -1,5 +1,6 @@
 package io.matriarch.protocol.activity;
 
+import io.matriarch.protocol.value.Schema;
 import io.matriarch.protocol.value.Withers;
 import java.time.Instant;
 import java.util.List;
@@ -24,6 +25,7 @@ import java.util.Optional;
  * @param peer the address and port that PostgreSQL sees; absent on the Unix socket
  * @param origin where its client is
  */
+@Schema("Session")
 @Withers
 public record Session(
         int pid,

@@ -44,11 +44,12 @@ public record SessionOrder(
         STILL_RUNS
     }
 
-    /** Such as {@code session 4711 (app in shop, from 10.0.0.5:40312)}. */
+    /** Such as {@code session 4711 (app in shop, from 10.0.0.5:40312)}. It is one line, whatever names users have chosen. */
     public String session() {
         var details = Stream.of(role, database.map(" in "::concat), client.map(", from "::concat))
                 .flatMap(Optional::stream)
                 .collect(Collectors.joining())
+                .replaceAll("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]", "?")
                 .strip();
         return "session " + pid + (details.isEmpty() ? "" : " (" + details + ")");
     }

@@ -1,5 +1,6 @@
 package io.matriarch.protocol.activity;
 
+import io.matriarch.protocol.value.Schema;
 import java.util.List;
 import java.util.Optional;
 
@@ -10,6 +11,7 @@ import java.util.Optional;
  * @param via the proxies that it passes, from the client to the server, such as {@code haproxy pg-test-2:5433}
  * @param sharedConnection whether a pooler gives the session to another client after each transaction
  */
+@Schema("SessionOrigin")
 public record SessionOrigin(Optional<String> client, List<String> via, boolean sharedConnection) {
 
     public static final String LOCAL = "local";

@@ -1,5 +1,6 @@
 package io.matriarch.protocol.activity;
 
+import io.matriarch.protocol.value.Schema;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -16,6 +17,7 @@ import java.util.Optional;
  * @param tempBlocksWritten to temporary files
  * @param statement its first 1,024 bytes
  */
+@Schema("StatementCost")
 public record StatementCost(
         String queryId,
         Optional<String> role,

@@ -1,5 +1,6 @@
 package io.matriarch.protocol.activity;
 
+import io.matriarch.protocol.value.Schema;
 import java.util.List;
 
 /**
@@ -10,6 +11,7 @@ import java.util.List;
  * @param freezeMaxAge the server's {@code autovacuum_freeze_max_age}
  * @param skipped the databases that were not read, each with the reason
  */
+@Schema("TableReport")
 public record TableReport(
         List<TableState> mostDeadRows, List<TableState> oldest, long freezeMaxAge, List<String> skipped) {
 

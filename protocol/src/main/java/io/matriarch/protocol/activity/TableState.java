@@ -1,5 +1,6 @@
 package io.matriarch.protocol.activity;
 
+import io.matriarch.protocol.value.Schema;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -15,6 +16,7 @@ import java.util.Optional;
  * @param lastVacuum by hand or by autovacuum
  * @param autovacuum false if it is turned off for this table or the server
  */
+@Schema("TableState")
 public record TableState(
         String database,
         String name,

@@ -1,5 +1,6 @@
 package io.matriarch.protocol.activity;
 
+import io.matriarch.protocol.value.Schema;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -12,6 +13,7 @@ import java.util.Optional;
  * @param xidAge how many transactions have begun since the oldest one that it needs
  * @param since when its transaction began or was prepared
  */
+@Schema("VacuumBlocker")
 public record VacuumBlocker(String kind, String name, Optional<String> database, long xidAge, Optional<Instant> since) {
 
     public static final String SESSION = "session";

@@ -1,6 +1,7 @@
 package io.matriarch.protocol.command;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.matriarch.protocol.activity.SessionOrder;
 import io.matriarch.protocol.backup.BackupType;
 import io.matriarch.protocol.backup.RestoreSpec;
 import io.matriarch.protocol.host.HostRequest;
@@ -45,6 +46,7 @@ public sealed interface ClusterCommand {
             case Rotate c -> "rotate";
             case Host c -> c.request() instanceof HostRequest.Promote ? "switchover" : "host";
             case Abort c -> "abort";
+            case EndSession c -> c.order().action().word();
         };
     }
 
@@ -174,6 +176,13 @@ public sealed interface ClusterCommand {
      * @param instance where; if absent, a check goes through all members, and a copy is made on a standby that can read the repository
      */
     record StartJob(SideJob.Work work, Optional<InstanceId> instance, boolean dryRun) implements ClusterCommand {}
+
+    /**
+     * Record an order to end one session. Whoever has sent the command then carries it out.
+     *
+     * @param committing whether the session's commit waits for a synchronous standby
+     */
+    record EndSession(InstanceId instance, SessionOrder order, boolean committing) implements ClusterCommand {}
 
     /** Change the direction between two sites. */
     record Site(SiteRequest request, boolean dryRun) implements ClusterCommand {}

@@ -1,5 +1,6 @@
 package io.matriarch.protocol.event;
 
+import io.matriarch.protocol.event.ActivityEvents.SessionEndOrdered;
 import io.matriarch.protocol.event.CatalogEvents.CatalogChangeAbandoned;
 import io.matriarch.protocol.event.CatalogEvents.CatalogChangeOrdered;
 import io.matriarch.protocol.event.CatalogEvents.CatalogChanged;
@@ -122,6 +123,7 @@ public sealed interface ClusterEvent
                 CatalogRepaired,
                 ConsumerStopped,
                 ConsumerUnverified,
+                SessionEndOrdered,
                 LeaderSuspected,
                 LeaderRecovered,
                 LeaderRestartOrdered,

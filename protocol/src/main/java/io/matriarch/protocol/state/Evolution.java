@@ -1,5 +1,6 @@
 package io.matriarch.protocol.state;
 
+import io.matriarch.protocol.event.ActivityEvents.SessionEndOrdered;
 import io.matriarch.protocol.event.CatalogEvents.CatalogChangeAbandoned;
 import io.matriarch.protocol.event.CatalogEvents.CatalogChangeOrdered;
 import io.matriarch.protocol.event.CatalogEvents.CatalogChanged;
@@ -259,7 +260,7 @@ final class Evolution {
                         .handsOff(false)
                         .clearBlockedReasons()
                         .build();
-            case CommandRefused e -> state;
+            case CommandRefused _, SessionEndOrdered _ -> state;
             case AgentDecisionsImported e -> state.withImported(Optional.of(e.through()));
             case HandoverStarted e -> Handover.onStarted(state, e);
             case HandoverProgressed e -> Handover.onProgressed(state, e);

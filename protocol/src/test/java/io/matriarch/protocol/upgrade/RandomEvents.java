@@ -1,10 +1,12 @@
 package io.matriarch.protocol.upgrade;
 
+import io.matriarch.protocol.activity.SessionOrder;
 import io.matriarch.protocol.backup.ArchiveHealth;
 import io.matriarch.protocol.catalog.CatalogOrder;
 import io.matriarch.protocol.catalog.CatalogReport;
 import io.matriarch.protocol.disk.DiskStep;
 import io.matriarch.protocol.etcd.EtcdMove;
+import io.matriarch.protocol.event.ActivityEvents.SessionEndOrdered;
 import io.matriarch.protocol.event.CatalogEvents.CatalogChangeAbandoned;
 import io.matriarch.protocol.event.CatalogEvents.CatalogChangeOrdered;
 import io.matriarch.protocol.event.CatalogEvents.CatalogChanged;
@@ -439,6 +441,19 @@ public final class RandomEvents {
             case 81 ->
                 new ConsumerUnverified(
                         d.id(), new ConsumerFinding("audit", new Timeline(2), new Lsn(64), Optional.empty()), d.at());
+            case 82 ->
+                new SessionEndOrdered(
+                        d.id(),
+                        new SessionOrder(
+                                SessionOrder.Action.TERMINATE,
+                                4711,
+                                d.at(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.of("app"),
+                                Optional.of("shop"),
+                                Optional.empty()),
+                        d.at());
             case 75 -> new EtcdMoveEnded(d.operationId(), true, "moved", d.at());
             default -> throw new IllegalStateException("a new event: add it here");
         };

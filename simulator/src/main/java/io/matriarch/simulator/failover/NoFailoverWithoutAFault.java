@@ -147,6 +147,7 @@ public final class NoFailoverWithoutAFault implements Checker {
                     ClusterCommand.Maintain _,
                     ClusterCommand.UpgradeMajor _,
                     ClusterCommand.Rotate _,
+                    ClusterCommand.EndSession _,
                     ClusterCommand.Host _,
                     ClusterCommand.Site _,
                     ClusterCommand.StartJob _,

@@ -190,6 +190,7 @@ final class AgentPhrases {
                     ClusterCommand.Maintain _,
                     ClusterCommand.UpgradeMajor _,
                     ClusterCommand.Rotate _,
+                    ClusterCommand.EndSession _,
                     ClusterCommand.Host _,
                     ClusterCommand.Site _,
                     ClusterCommand.StartJob _,

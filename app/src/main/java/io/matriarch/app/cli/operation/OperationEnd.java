@@ -1,5 +1,6 @@
 package io.matriarch.app.cli.operation;
 
+import io.matriarch.protocol.event.ActivityEvents.SessionEndOrdered;
 import io.matriarch.protocol.event.CatalogEvents.CatalogChangeAbandoned;
 import io.matriarch.protocol.event.CatalogEvents.CatalogChangeOrdered;
 import io.matriarch.protocol.event.CatalogEvents.CatalogChanged;
@@ -156,7 +157,7 @@ public sealed interface OperationEnd {
             case StandbySetChosen e -> Optional.empty();
             case InstanceAdded e -> Optional.empty();
             case InstanceJoined e -> Optional.empty();
-            case ConsumerStopped _, ConsumerUnverified _ -> Optional.empty();
+            case ConsumerStopped _, ConsumerUnverified _, SessionEndOrdered _ -> Optional.empty();
             case InstanceLost e -> Optional.empty();
             case InstanceHealthChanged e -> Optional.empty();
             case InstanceRebuildStarted _, InstanceRebuildRefused _, DiskStageReached _ -> Optional.empty();
