@@ -25,7 +25,7 @@ record LockWaits(List<Wait> waits, List<String> lockedDatabases) {
 
     /** A session that waits for a row waits for its holder's transaction, and holds the row's tuple lock meanwhile. */
     private static final String WAITS = """
-            WITH locks AS MATERIALIZED (SELECT * FROM pg_locks WHERE NOT granted OR locktype = 'tuple'),
+            WITH locks AS MATERIALIZED (SELECT * FROM pg_lock_status() WHERE NOT granted OR locktype = 'tuple'),
                 waiting AS MATERIALIZED (SELECT * FROM locks WHERE NOT granted)
             SELECT w.pid, w.mode, w.waitstart, w.locktype, coalesce(w.relation, t.relation) AS relation, %s AS database,
                 concat_ws(' ', w.locktype, w.transactionid, w.virtualxid, w.classid || '/' || w.objid) AS object,
@@ -40,7 +40,7 @@ record LockWaits(List<Wait> waits, List<String> lockedDatabases) {
 
     static LockWaits read(Connection connection, int most) throws SQLException {
         // Reading pg_locks takes every lock of the lock manager for a moment.
-        if (Sql.values(connection, "SELECT pid FROM pg_stat_activity WHERE wait_event_type = 'Lock' LIMIT 1")
+        if (Sql.values(connection, "SELECT pid FROM pg_stat_get_activity(NULL) WHERE wait_event_type = 'Lock' LIMIT 1")
                 .isEmpty()) {
             return new LockWaits(List.of(), List.of());
         }

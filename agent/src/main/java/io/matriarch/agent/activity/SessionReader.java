@@ -13,10 +13,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Reads the sessions of the local server, their lock waits, and what holds VACUUM back. It locks no table of a user. */
+/** Reads the sessions of the local server, their lock waits, and what holds VACUUM back. It reads no view, because every role can queue a lock on one. */
 public record SessionReader(InspectedServer server) {
 
     private static final int MOST_SESSIONS = 1_000;
+
+    private static final String DATABASE = "(SELECT datname FROM pg_database WHERE oid = datid)";
 
     /** Whether a row of pg_stat_activity is one that an operator may end. */
     static final String IS_USERS =
@@ -30,13 +32,13 @@ public record SessionReader(InspectedServer server) {
                 CASE WHEN coalesce(%6$s, true) THEN %7$s END AS statement,
                 (SELECT pg_encoding_to_char(encoding) FROM pg_database WHERE oid = datid) AS encoding,
                 host(client_addr) AS address, client_port, count(*) OVER () AS total
-            FROM pg_stat_activity
+            FROM pg_stat_get_activity(NULL)
             WHERE pid <> pg_backend_pid() AND backend_start IS NOT NULL AND (datid IS NOT NULL OR backend_type IN ('walsender', 'startup'))
             ORDER BY pid = ANY ('{$BLOCKERS}'::int[]) DESC, wait_event_type IS NOT DISTINCT FROM 'Lock' DESC, %5$s, pid
             LIMIT %8$d""".formatted(
                     IS_USERS,
-                    Row.bytesOf("usename"),
-                    Row.bytesOf("datname"),
+                    Row.bytesOf("pg_get_userbyid(usesysid)"),
+                    Row.bytesOf(DATABASE),
                     Row.bytesOf("application_name"),
                     OpenTransaction.START,
                     OpenTransaction.OF_CLIENT,
@@ -46,20 +48,21 @@ public record SessionReader(InspectedServer server) {
     private static final String TOTALS = """
             SELECT clock_timestamp() AS at, current_setting('max_connections')::int AS allowed,
                 count(*) FILTER (WHERE backend_type = 'client backend' AND pid <> pg_backend_pid()) AS connections
-            FROM pg_stat_activity""";
+            FROM pg_stat_get_activity(NULL)""";
 
     /** A running VACUUM holds nothing back, and every statement does for a moment. */
     private static final String VACUUM_BLOCKERS = """
             SELECT kind, %s AS name, %s AS database, age, since FROM (
                 SELECT CASE backend_type WHEN 'walsender' THEN 'standby' ELSE 'session' END AS kind,
-                    CASE backend_type WHEN 'walsender' THEN application_name ELSE pid::text END AS name, datname AS database,
+                    CASE backend_type WHEN 'walsender' THEN application_name ELSE pid::text END AS name, %s AS database,
                     greatest(age(backend_xmin), age(backend_xid)) AS age, xact_start AS since
-                FROM pg_stat_activity
+                FROM pg_stat_get_activity(NULL)
                 WHERE (backend_type = 'walsender' AND datid IS NULL OR backend_type <> 'walsender' AND xact_start < now() - interval '1 s')
-                    AND pid NOT IN (SELECT pid FROM pg_stat_progress_vacuum)
-                UNION ALL SELECT 'slot', slot_name::text, NULL, greatest(age(xmin), age(catalog_xmin)), NULL FROM pg_replication_slots
-                UNION ALL SELECT 'prepared transaction', gid, database, age(transaction), prepared FROM pg_prepared_xacts) all_kinds
-            WHERE age > 0 ORDER BY age DESC, since LIMIT 10""".formatted(Row.bytesOf("name"), Row.bytesOf("database"));
+                    AND pid NOT IN (SELECT pid FROM pg_stat_get_progress_info('VACUUM'))
+                UNION ALL SELECT 'slot', slot_name::text, NULL, greatest(age(xmin), age(catalog_xmin)), NULL FROM pg_get_replication_slots()
+                UNION ALL SELECT 'prepared transaction', gid, datname, age(transaction), prepared
+                    FROM pg_prepared_xact() LEFT JOIN pg_database d ON d.oid = dbid) all_kinds
+            WHERE age > 0 ORDER BY age DESC, since LIMIT 10""".formatted(Row.bytesOf("name"), Row.bytesOf("database"), DATABASE);
 
     private record Read(Session session, int total) {}
 

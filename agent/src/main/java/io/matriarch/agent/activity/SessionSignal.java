@@ -13,10 +13,10 @@ public final class SessionSignal {
 
     /** PostgreSQL reports success to a client whose commit is canceled while it waits for the standbys. */
     private static final String CANCEL = """
-            SELECT pg_cancel_backend(pid) FROM pg_stat_activity
+            SELECT pg_cancel_backend(pid) FROM pg_stat_get_activity(NULL)
             WHERE state = 'active' AND wait_event IS DISTINCT FROM 'SyncRep' AND\s""";
 
-    private static final String TERMINATE = "SELECT pg_terminate_backend(pid, 2000) FROM pg_stat_activity WHERE ";
+    private static final String TERMINATE = "SELECT pg_terminate_backend(pid, 2000) FROM pg_stat_get_activity(NULL) WHERE ";
 
     private static final String IS_MEANT = """
             pid = ? AND backend_start = ?::timestamptz AND %s
@@ -50,7 +50,7 @@ public final class SessionSignal {
             }
         }
         // False also means that the process had exited just before.
-        var isThere = !Sql.values(connection, "SELECT pid FROM pg_stat_activity WHERE pid = " + order.pid())
+        var isThere = !Sql.values(connection, "SELECT pid FROM pg_stat_get_activity(NULL) WHERE pid = " + order.pid())
                 .isEmpty();
         return isThere && !isCancel ? SessionOrder.Outcome.STILL_RUNS : SessionOrder.Outcome.OUTDATED;
     }

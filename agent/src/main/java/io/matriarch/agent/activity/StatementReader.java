@@ -21,9 +21,9 @@ public final class StatementReader {
             """
             SELECT queryid, %s AS role, %s AS database, calls, (total_exec_time * 1000)::bigint AS micros, rows, shared_blks_read,
                 temp_blks_written, %s AS statement, getdatabaseencoding() AS encoding
-            FROM (SELECT * FROM $SCHEMA.pg_stat_statements ORDER BY total_exec_time DESC LIMIT 20) s
-                LEFT JOIN pg_roles r ON r.oid = userid LEFT JOIN pg_database d ON d.oid = dbid
-            ORDER BY total_exec_time DESC""".formatted(Row.bytesOf("rolname"), Row.bytesOf("datname"), Row.bytesOf("query"));
+            FROM (SELECT * FROM $SCHEMA.pg_stat_statements(true) ORDER BY total_exec_time DESC LIMIT 20) s
+                LEFT JOIN pg_database d ON d.oid = dbid
+            ORDER BY total_exec_time DESC""".formatted(Row.bytesOf("pg_get_userbyid(userid)"), Row.bytesOf("datname"), Row.bytesOf("query"));
 
     private StatementReader() {}
 

@@ -42,7 +42,7 @@ public final class CatalogGuard {
 
     /** Database 0 stands for shared catalogs. A lock that is only requested blocks a login too. One on a system view (OID above 10000) does not. */
     public static final String WITH_LOCKED_CATALOG = """
-            SELECT DISTINCT d.datname FROM pg_locks l JOIN pg_database d ON l.database IN (0, d.oid)
+            SELECT DISTINCT d.datname FROM pg_lock_status() l JOIN pg_database d ON l.database IN (0, d.oid)
             WHERE l.mode = 'AccessExclusiveLock' AND (l.locktype = 'relation' AND l.relation < 10000
                OR l.locktype = 'object' AND l.classid = d.tableoid AND l.objid = d.oid)""";
 

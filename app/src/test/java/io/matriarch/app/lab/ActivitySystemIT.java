@@ -219,6 +219,9 @@ public final class ActivitySystemIT {
         assertThat(site.run("activity", site.name(), "--statements", "--tables"))
                 .contains("pg_sleep($1)", "public.cards", "database small: a transaction locks");
         assertThat(site.sql("select count(*) from pg_locks where not granted")).isEqualTo("1");
+        // Unlike LOCK, this leaves the catalogs below the views alone.
+        connect("admin", "postgres", 1, 5432).run("begin; alter view pg_stat_activity rename to a; alter view pg_locks rename to b");
+        assertThat(site.run("activity", site.name())).contains("waits for AccessShareLock on public.cards");
         connect("admin", "shop", 1, 5432).run("rollback prepared 'left'");
         disconnect();
     }
