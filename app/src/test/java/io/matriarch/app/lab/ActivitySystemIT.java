@@ -3,6 +3,7 @@ package io.matriarch.app.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.matriarch.protocol.activity.LockNode;
 import io.matriarch.core.activity.LockTree;
 import io.matriarch.orchestrator.activity.ActivityBody;
 import io.matriarch.orchestrator.wire.WireJson;
@@ -161,9 +162,9 @@ public final class ActivitySystemIT {
                         "a row of public.cards",
                         "AccessExclusiveLock on public.cards",
                         "4111");
-        assertThat(primary.lockTree().getFirst()).isEqualTo(new LockTree.Node(cause, 0, 3));
+        assertThat(primary.lockTree().getFirst()).isEqualTo(new LockNode(cause, 0, 3));
         assertThat(primary.lockTree())
-                .contains(new LockTree.Node(sessionOf(reader, activity).pid(), 2, 0));
+                .contains(new LockNode(sessionOf(reader, activity).pid(), 2, 0));
         assertThat(primary.server().orElseThrow().vacuumBlockers())
                 .extracting(VacuumBlocker::name)
                 .contains(Integer.toString(cause));

@@ -1,7 +1,7 @@
 package io.matriarch.core.activity;
 
 import io.matriarch.protocol.activity.Session;
-import io.matriarch.protocol.value.Schema;
+import io.matriarch.protocol.activity.LockNode;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -13,16 +13,6 @@ import java.util.Map;
 
 /** Who blocks whom. A session that several others block stands once, as near to the cause as it can. */
 public final class LockTree {
-
-    /**
-     * A session that blocks or waits. Each follows the one that blocks it, after that one's earlier branches.
-     *
-     * @param pid its process ID; 0 is a prepared transaction
-     * @param depth 0 for a cause: it waits for no lock, or is part of a deadlock
-     * @param behind how many sessions wait behind it, at any depth
-     */
-    @Schema("LockNode")
-    public record Node(int pid, int depth, int behind) {}
 
     private final Map<Integer, List<Integer>> waiters = new LinkedHashMap<>();
     private final Map<Integer, Integer> firstBlocker = new LinkedHashMap<>();
@@ -38,11 +28,11 @@ public final class LockTree {
     }
 
     /** The cause with the most sessions behind it comes first. */
-    public static List<Node> of(List<Session> sessions) {
+    public static List<LockNode> of(List<Session> sessions) {
         return new LockTree(sessions).nodes();
     }
 
-    private List<Node> nodes() {
+    private List<LockNode> nodes() {
         var roots = new ArrayList<Integer>();
         waiters.keySet().stream().filter(pid -> !firstBlocker.containsKey(pid)).forEach(roots::add);
         grow(roots);
@@ -55,7 +45,7 @@ public final class LockTree {
         }
         return roots.stream()
                 .map(root -> {
-                    var tree = new ArrayList<Node>();
+                    var tree = new ArrayList<LockNode>();
                     list(root, 0, tree);
                     return tree;
                 })
@@ -88,12 +78,12 @@ public final class LockTree {
         return pid;
     }
 
-    private void list(int pid, int depth, List<Node> tree) {
+    private void list(int pid, int depth, List<LockNode> tree) {
         var place = tree.size();
-        tree.add(new Node(pid, depth, 0));
+        tree.add(new LockNode(pid, depth, 0));
         for (var child : children.getOrDefault(pid, List.of())) {
             list(child, depth + 1, tree);
         }
-        tree.set(place, new Node(pid, depth, tree.size() - place - 1));
+        tree.set(place, new LockNode(pid, depth, tree.size() - place - 1));
     }
 }

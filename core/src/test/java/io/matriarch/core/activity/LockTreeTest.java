@@ -2,7 +2,7 @@ package io.matriarch.core.activity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.core.activity.LockTree.Node;
+import io.matriarch.protocol.activity.LockNode;
 import io.matriarch.protocol.activity.LockWait;
 import io.matriarch.protocol.activity.Session;
 import java.util.ArrayList;
@@ -25,18 +25,18 @@ final class LockTreeTest {
 
         assertThat(LockTree.of(sessions))
                 .containsExactly(
-                        new Node(1, 0, 3),
-                        new Node(2, 1, 2),
-                        new Node(3, 2, 0),
-                        new Node(4, 2, 0),
-                        new Node(0, 0, 1),
-                        new Node(9, 1, 0));
+                        new LockNode(1, 0, 3),
+                        new LockNode(2, 1, 2),
+                        new LockNode(3, 2, 0),
+                        new LockNode(4, 2, 0),
+                        new LockNode(0, 0, 1),
+                        new LockNode(9, 1, 0));
     }
 
     @Test
     void beginsADeadlockAtOneOfItsSessions() {
         assertThat(LockTree.of(List.of(waits(3, 2), waits(1, 2), waits(2, 1))))
-                .containsExactly(new Node(2, 0, 2), new Node(3, 1, 0), new Node(1, 1, 0));
+                .containsExactly(new LockNode(2, 0, 2), new LockNode(3, 1, 0), new LockNode(1, 1, 0));
     }
 
     @Test
@@ -55,7 +55,7 @@ final class LockTreeTest {
             var path = new ArrayList<Integer>();
 
             assertThat(tree)
-                    .extracting(Node::pid)
+                    .extracting(LockNode::pid)
                     .doesNotHaveDuplicates()
                     .containsAll(sessions.stream()
                             .filter(session -> !session.blockers().isEmpty())

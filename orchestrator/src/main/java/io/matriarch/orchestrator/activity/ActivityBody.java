@@ -1,5 +1,6 @@
 package io.matriarch.orchestrator.activity;
 
+import io.matriarch.protocol.activity.LockNode;
 import io.matriarch.core.activity.LockTree;
 import io.matriarch.protocol.activity.Pool;
 import io.matriarch.protocol.activity.ServerActivity;
@@ -43,7 +44,7 @@ public record ActivityBody(@Is(ClusterName.class) String cluster, boolean statem
             @Is(InstanceId.class) String instance,
             boolean primary,
             Optional<ServerActivity> server,
-            List<LockTree.Node> lockTree,
+            List<LockNode> lockTree,
             List<Pool> pools,
             Optional<List<StatementCost>> statements,
             Optional<TableReport> tables,

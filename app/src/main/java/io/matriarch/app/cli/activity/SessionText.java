@@ -1,5 +1,6 @@
 package io.matriarch.app.cli.activity;
 
+import io.matriarch.protocol.activity.LockNode;
 import io.matriarch.app.cli.shell.Table;
 import io.matriarch.core.activity.LockTree;
 import io.matriarch.core.text.Amounts;
@@ -82,7 +83,7 @@ record SessionText(ActivityBody.Member member, boolean all) {
     }
 
     private List<String> others(ServerActivity server) {
-        var inTree = member.lockTree().stream().map(LockTree.Node::pid).collect(Collectors.toSet());
+        var inTree = member.lockTree().stream().map(LockNode::pid).collect(Collectors.toSet());
         var others = server.sessions().stream()
                 .filter(session -> !inTree.contains(session.pid()))
                 .filter(session -> all
