@@ -4,12 +4,17 @@ import io.matriarch.agent.catalog.CatalogGuard;
 import io.matriarch.agent.postgres.PostgresServer.Home;
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.sql.Sql;
+import io.matriarch.agent.system.ServerProcesses;
+import io.matriarch.agent.system.Waiting;
 import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Pause;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Short sessions as the superuser on the local server. Each is opened for one query, so that it holds no connection slot in between. */
 public record InspectedServer(Home home, ServerSettings settings, Ticker ticker) {
@@ -18,11 +23,33 @@ public record InspectedServer(Home home, ServerSettings settings, Ticker ticker)
     /** The server ends a statement before this side gives up. */
     private static final String LIMITS = " -c statement_timeout=3s -c lock_timeout=500ms";
 
+    private static final Pattern WAITING_LOGIN =
+            Pattern.compile(" (\\S+) \\S+ (?:initializing|authentication|startup) waiting$");
+
     private static final String TOO_MANY_CONNECTIONS = "53300";
 
-    /** In the database {@code postgres}. */
+    /** In {@code postgres}, or in {@code template1} while a lock keeps logins out of that. */
     <T> T ask(Sql.Query<T> query) throws IOException {
-        return ask(Sql.Target.superuser(home, settings), query);
+        var blocked = withWaitingLogin();
+        var usual = Sql.Target.superuser(home, settings);
+        var open = Stream.concat(
+                        Stream.of(usual.database()), usual.fallbacks().stream().limit(1))
+                .filter(database -> !blocked.contains(database))
+                .findFirst()
+                .orElseThrow(() -> new IOException("PostgreSQL: logins wait for a lock on a shared catalog"));
+        return ask(usual.withDatabase(open), query);
+    }
+
+    /** Such a backend outlives its client, and only its title shows it. Another attempt would take another connection slot. */
+    private List<String> withWaitingLogin() {
+        var processes = new ServerProcesses(home.data(), new Waiting(ticker, Pause.real()));
+        return processes.postmaster().stream()
+                .flatMap(postmaster -> processes.childrenOf(postmaster).stream())
+                .flatMap(child -> WAITING_LOGIN
+                        .matcher(ServerProcesses.title(child.pid()))
+                        .results())
+                .map(login -> login.group(1))
+                .toList();
     }
 
     /** @param locked the result of {@link #withLockedCatalog} */

@@ -66,8 +66,7 @@ public final class ProxyReader {
     }
 
     private void readPooler(String name, int port) {
-        var console = new PoolerConsole(directory.resolve(name).resolve(Pgbouncer.socket(port)), waiting);
-        try {
+        try (var console = new PoolerConsole(directory.resolve(name).resolve(Pgbouncer.socket(port)), waiting).open()) {
             var own = console.ask("SHOW POOLS", row -> !PoolerConsole.USER.equals(row.get("database"))).stream()
                     .map(row -> pool(port, row))
                     .toList();

@@ -1,6 +1,7 @@
 package io.matriarch.agent.activity;
 
 import io.matriarch.agent.drain.OpenTransaction;
+import io.matriarch.agent.system.Redaction;
 import io.matriarch.protocol.activity.ProxyActivity;
 import io.matriarch.protocol.activity.ServerActivity;
 import io.matriarch.protocol.activity.Session;
@@ -120,7 +121,7 @@ public record SessionReader(InspectedServer server) {
                 row.time("backend_start").orElseThrow(),
                 row.time("transaction_start"),
                 row.time("state_change"),
-                row.decoded("statement", row.text("encoding").orElse("UTF8")),
+                row.decoded("statement", row.text("encoding").orElse("UTF8")).map(Redaction::of),
                 Optional.empty(),
                 row.text("address").map(address -> ProxyActivity.Connection.endpoint(address, port)),
                 SessionOrigin.UNKNOWN);

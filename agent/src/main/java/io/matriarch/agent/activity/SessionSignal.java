@@ -11,12 +11,13 @@ import java.time.Instant;
 /** Cancels or terminates the one session that an order names. */
 public final class SessionSignal {
 
-    /** PostgreSQL reports success to a client whose commit is canceled while it waits for the standbys. */
+    /** PostgreSQL reports success to a client whose commit is canceled before the standbys have confirmed it. */
     private static final String CANCEL = """
             SELECT pg_cancel_backend(pid) FROM pg_stat_get_activity(NULL)
-            WHERE state = 'active' AND wait_event IS DISTINCT FROM 'SyncRep' AND\s""";
+            WHERE state = 'active' AND %s AND\s""".formatted(OpenTransaction.IS_NOT_COMMITTING);
 
-    private static final String TERMINATE = "SELECT pg_terminate_backend(pid, 2000) FROM pg_stat_get_activity(NULL) WHERE ";
+    private static final String TERMINATE =
+            "SELECT pg_terminate_backend(pid, 2000) FROM pg_stat_get_activity(NULL) WHERE ";
 
     private static final String IS_MEANT = """
             pid = ? AND backend_start = ?::timestamptz AND %s

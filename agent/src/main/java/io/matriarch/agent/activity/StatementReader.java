@@ -1,6 +1,7 @@
 package io.matriarch.agent.activity;
 
 import io.matriarch.agent.sql.Sql;
+import io.matriarch.agent.system.Redaction;
 import io.matriarch.protocol.activity.StatementCost;
 import java.io.IOException;
 import java.sql.Connection;
@@ -34,6 +35,9 @@ public final class StatementReader {
     }
 
     private static Optional<List<StatementCost>> costliest(Connection connection) throws SQLException {
+        if (!Sql.values(connection, "SELECT current_database()").contains(Sql.MAINTENANCE.value())) {
+            throw new SQLException("the database postgres, which has pg_stat_statements, admits no session now");
+        }
         var schema = Sql.values(connection, SCHEMA);
         return schema.isEmpty()
                 ? Optional.empty()
@@ -51,6 +55,6 @@ public final class StatementReader {
                 row.number("rows"),
                 row.number("shared_blks_read"),
                 row.number("temp_blks_written"),
-                row.decoded("statement", row.string("encoding")));
+                row.decoded("statement", row.string("encoding")).map(Redaction::of));
     }
 }

@@ -1,5 +1,6 @@
 package io.matriarch.agent.drain;
 
+import io.matriarch.protocol.activity.Session;
 import io.matriarch.protocol.drain.ClientsReport;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -39,11 +40,14 @@ public record OpenTransaction(String description, Duration age, boolean local) {
             FROM pg_stat_activity WHERE backend_type = 'client backend' AND $START IS NOT NULL AND %s
             ORDER BY $START""".formatted(DESCRIPTION, OF_CLIENT).replace("$START", START);
 
+    public static final String IS_NOT_COMMITTING =
+            "lower(coalesce(wait_event, '')) NOT IN ('%s')".formatted(String.join("', '", Session.WAITS_OF_A_COMMIT));
+
     private static final String CLOSE = """
             SELECT pg_terminate_backend(pid) FROM pg_stat_activity
             WHERE backend_type = 'client backend' AND client_addr IS NULL AND usesysid <> 'postgres'::regrole
                 AND coalesce($START > statement_timestamp() - ? * interval '1 ms', true)
-                AND lower(coalesce(wait_event, '')) NOT IN ('syncrep', 'walwrite', 'walsync')""".replace("$START", START);
+                AND %s""".formatted(IS_NOT_COMMITTING).replace("$START", START);
 
     /**
      * Ends the sessions on the Unix socket that have no transaction of that age. A busy session is seldom seen idle, so a younger transaction is

@@ -36,7 +36,7 @@ record Inspections(Path configFile, Waiting waiting, ZoneId hostZone) {
 
     private static final Logger LOG = LoggerFactory.getLogger(Inspections.class);
     /** Bounds the memory and the connections to PostgreSQL that this process spends on them. */
-    private static final Semaphore AT_ONCE = new Semaphore(2);
+    private static final Semaphore AT_ONCE = new Semaphore(4);
 
     private static final Duration TURN = Duration.ofSeconds(2);
 

@@ -123,9 +123,8 @@ public final class PoolerConsole {
     /** Keeps only the wanted rows, because there can be one for each client. */
     public List<SortedMap<String, String>> ask(String question, Predicate<SortedMap<String, String>> wanted)
             throws IOException {
-        try (var channel = connect()) {
-            send(channel, query(question));
-            return answer(channel, question, QUESTION_TIMEOUT, new Table(wanted)).rows;
+        try (var session = open()) {
+            return session.ask(question, wanted);
         }
     }
 
@@ -141,21 +140,26 @@ public final class PoolerConsole {
     }
 
     /** For frequent questions, because PgBouncer logs each login to its console. */
-    Session open() throws IOException {
+    public Session open() throws IOException {
         return new Session(connect());
     }
 
     /** One login. After a failure it has to be closed. */
-    final class Session implements Closeable {
+    public final class Session implements Closeable {
         private final SocketChannel channel;
 
         private Session(SocketChannel channel) {
             this.channel = channel;
         }
 
-        List<SortedMap<String, String>> ask(String question) throws IOException {
+        public List<SortedMap<String, String>> ask(String question) throws IOException {
+            return ask(question, _ -> true);
+        }
+
+        public List<SortedMap<String, String>> ask(String question, Predicate<SortedMap<String, String>> wanted)
+                throws IOException {
             send(channel, query(question));
-            return answer(channel, question, QUESTION_TIMEOUT).rows;
+            return answer(channel, question, QUESTION_TIMEOUT, new Table(wanted)).rows;
         }
 
         @Override

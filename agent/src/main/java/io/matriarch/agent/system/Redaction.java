@@ -19,7 +19,8 @@ public final class Redaction {
             (?:(?:E|U&)?+'(?:[^'\\\\]|\\\\.|'')*+(?:'|$)|\\$(\\w*+)\\$(?:(?!\\$\\2\\$).)*+(?:\\$\\2\\$|$)|(?<==\\s{0,9})[^\\s'"]++)\
             """, Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
 
-    private static final Pattern IN_URL = Pattern.compile("(://[^:/@\\s]*+:)[^@\\s]++(?=@)");
+    /** It stops at the next URL, so that a text of many takes linear time. */
+    private static final Pattern IN_URL = Pattern.compile("(://[^:/@\\s]*+:)(?:(?!://)[^@\\s])++(?=@)");
 
     private Redaction() {}
 

@@ -142,6 +142,13 @@ final class ActivityCommandTest {
     }
 
     @Test
+    void jsonKeepsUsersTextAndEscapesIt() {
+        onPrimary = List.of(SampleSessions.session(1, "active", "\u009b\u202e"));
+
+        assertThat(run(ADMIN, "--output json").out()).contains("\\u009B\\u202E");
+    }
+
+    @Test
     void aMemberThatCannotBeReadIsNamedAndTheOthersAreShown() {
         api.inspector.answers =
                 (member, asked) -> member.equals(TestApi.TWO) ? "its host is unreachable" : answer(member, asked);
@@ -192,7 +199,7 @@ final class ActivityCommandTest {
         onPrimary = List.of(
                 SampleSessions.holder(),
                 SampleSessions.waiter(),
-                SampleSessions.session(1, "active", "commit").withWaitEvent(Optional.of("IPC:SyncRep")),
+                SampleSessions.session(1, "active", "commit").withWaitEvent(Optional.of("IO:WalSync")),
                 SampleSessions.session(2, "active", "").withInternal(true));
         onStandby = List.of(SampleSessions.waiter());
 

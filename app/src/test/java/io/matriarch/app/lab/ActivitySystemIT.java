@@ -3,10 +3,9 @@ package io.matriarch.app.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.matriarch.protocol.activity.LockNode;
-import io.matriarch.core.activity.LockTree;
 import io.matriarch.orchestrator.activity.ActivityBody;
 import io.matriarch.orchestrator.wire.WireJson;
+import io.matriarch.protocol.activity.LockNode;
 import io.matriarch.protocol.activity.Session;
 import io.matriarch.protocol.activity.SessionOrigin;
 import io.matriarch.protocol.activity.VacuumBlocker;
@@ -115,6 +114,8 @@ public final class ActivitySystemIT {
         aLockQueueIsShownAndEnded();
         aQueueOfAPoolIsShown();
         tablesAndStatementsAreShownWhateverUsersDo();
+        anAbandonedStatementHasNoClient();
+        aLockThatBlocksLoginsIsShown();
         itWorksWhenAllConnectionsAreUsedUp();
         aClientIsFollowedThroughAFormerPrimaryAndAFormerWorker();
         itWorksWithoutAnAgentAndBesideALostHost();
@@ -128,6 +129,8 @@ public final class ActivitySystemIT {
                 connect("web", "shop", host, port).run("begin; select 1");
             }
         }
+        // The client of a shared connection is known only for a transaction that is older than the reading.
+        site.run("activity", site.name());
         var activity = read();
 
         assertThat(activity.members()).allMatch(member -> member.problems().isEmpty());
@@ -136,7 +139,6 @@ public final class ActivitySystemIT {
                                 sessionOf(client, activity).origin().client())
                         .as(client.name())
                         .contains(client.address()));
-        site.run("activity", site.name());
         disconnect();
     }
 
@@ -221,9 +223,40 @@ public final class ActivitySystemIT {
                 .contains("pg_sleep($1)", "public.cards", "database small: a transaction locks");
         assertThat(site.sql("select count(*) from pg_locks where not granted")).isEqualTo("1");
         // Unlike LOCK, this leaves the catalogs below the views alone.
-        connect("admin", "postgres", 1, 5432).run("begin; alter view pg_stat_activity rename to a; alter view pg_locks rename to b");
+        connect("admin", "postgres", 1, 5432)
+                .run("begin; alter view pg_stat_activity rename to a; alter view pg_locks rename to b");
         assertThat(site.run("activity", site.name())).contains("waits for AccessShareLock on public.cards");
         connect("admin", "shop", 1, 5432).run("rollback prepared 'left'");
+        disconnect();
+    }
+
+    private void anAbandonedStatementHasNoClient() throws Exception {
+        lab.await(
+                "the locks to go",
+                () -> site.sql("select count(*) from pg_lock_status() where not granted")
+                        .equals("0"));
+        connect("app", "shop", 1, 5432).run("begin; lock cards");
+        var impatient = connect("app", "shop", 2, 5433);
+        start(impatient, "select from cards -- password 'hunter2'", 1);
+        impatient.connection().abort(Runnable::run);
+
+        lab.await(
+                "the pooler to hang up",
+                () -> sessionOf(impatient, read()).origin().via().isEmpty());
+        var session = sessionOf(impatient, read());
+        assertThat(session.origin().client()).isEmpty();
+        assertThat(session.statement().orElseThrow()).contains("password ***");
+        disconnect();
+    }
+
+    private void aLockThatBlocksLoginsIsShown() throws Exception {
+        var holder = connect("admin", "postgres", 1, 5432).run("begin; lock pg_class");
+
+        lab.await(
+                "the way through template1",
+                () -> read().members().getFirst().server().isPresent());
+        assertThat(sessionOf(holder, read()).state()).contains("idle in transaction");
+        holder.run("rollback");
         disconnect();
     }
 
@@ -254,12 +287,12 @@ public final class ActivitySystemIT {
         var client = connect("web", "shop", 3, 5433).run("select 1");
         site.awaitStandbys();
         site.run("switchover", site.name(), "--candidate", "pg-shop-2");
+        var log = site.home(3).resolve("haproxy/haproxy.log");
+        var before = AdoptionLab.read(log).length();
         lab.shell(3, "kill -USR2 $(cut -d' ' -f1 %s)".formatted(site.home(3).resolve("haproxy/process")));
-        lab.await(
-                "the reload",
-                () -> AdoptionLab.read(site.home(3).resolve("haproxy/haproxy.log"))
-                        .contains("Reloading HAProxy"));
+        lab.await("the reload", () -> AdoptionLab.read(log).substring(before).contains("Loading success"));
         client.run("begin; select 1");
+        site.run("activity", site.name(), "--all");
 
         assertThat(sessionOf(client, read()).origin())
                 .isEqualTo(new SessionOrigin(

@@ -107,10 +107,11 @@ public final class ClientTrace {
             }
             connection = link.in().get();
         }
-        // A connection that began after the first reading and ended before the second is in neither.
-        var suspects = via.isEmpty() && session.backendStart().isAfter(opening)
-                ? Stream.concat(withProxies.stream(), unread.stream())
-                : unread.stream();
+        // A backend outlives its proxy's connection for as long as it waits or works. No pooler logs in as the
+        // superuser.
+        var isSuperusers = session.peer().isEmpty() && session.role().equals(Optional.of("postgres"));
+        var suspects =
+                via.isEmpty() && !isSuperusers ? Stream.concat(withProxies.stream(), unread.stream()) : unread.stream();
         var last = connection;
         var mayBeProxy = suspects.anyMatch(host ->
                 last.source().equals(SessionOrigin.LOCAL) ? host.equals(member.address()) : last.comesFrom(host));

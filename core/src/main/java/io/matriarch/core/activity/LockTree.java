@@ -1,7 +1,7 @@
 package io.matriarch.core.activity;
 
-import io.matriarch.protocol.activity.Session;
 import io.matriarch.protocol.activity.LockNode;
+import io.matriarch.protocol.activity.Session;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;

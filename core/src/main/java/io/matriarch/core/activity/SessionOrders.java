@@ -6,10 +6,14 @@ import io.matriarch.protocol.activity.SessionOrder.Action;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
 import io.matriarch.protocol.id.InstanceId;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 
 /** Turns a process ID into an order that can hit only what the operator has seen. */
 public final class SessionOrders {
+
+    private static final Duration LASTING = Duration.ofSeconds(1);
 
     private SessionOrders() {}
 
@@ -26,22 +30,33 @@ public final class SessionOrders {
                             name
                                     + " runs no statement that could be canceled; terminate it to end its transaction and release its locks"));
         }
-        if (action == Action.CANCEL && isCommitting(session)) {
+        if (action == Action.CANCEL && session.mayBeCommitting()) {
             return Optional.of(
                     new Refusal.NotReady(
                             instance.cluster(),
                             name
-                                    + " waits for a synchronous standby, and a cancel would report its commit as successful without one"));
+                                    + " may be committing, and a cancel would report its commit as successful without a standby; try again, or terminate it"));
         }
         return Optional.empty();
     }
 
-    /** A shared connection may serve another client as soon as its transaction has ended. */
-    public static ClusterCommand.EndSession command(InstanceId instance, Session session, Action action) {
-        var mayBeShared = session.origin().sharedConnection()
-                || (session.origin().client().isEmpty() && session.type().equals("client backend"));
+    /**
+     * A pooler can give a session to another client, so the order holds only for its present transaction, or while it stays idle. A busy
+     * client of a session pool is the exception: its transactions end before any order arrives.
+     *
+     * @param now the server's time
+     */
+    public static ClusterCommand.EndSession command(InstanceId instance, Session session, Action action, Instant now) {
+        var origin = session.origin();
+        var isLasting = session.transactionStart()
+                .or(session::stateChange)
+                .filter(now.minus(LASTING)::isAfter)
+                .isPresent();
+        var mayChangeHands = origin.sharedConnection()
+                || (origin.client().isEmpty() && !origin.via().isEmpty())
+                || (session.peer().isEmpty() && isLasting);
         var isThisState = action == Action.CANCEL
-                || (mayBeShared && session.transactionStart().isEmpty());
+                || (mayChangeHands && session.transactionStart().isEmpty());
         return new ClusterCommand.EndSession(
                 instance,
                 new SessionOrder(
@@ -49,14 +64,10 @@ public final class SessionOrders {
                         session.pid(),
                         session.backendStart(),
                         session.stateChange().filter(_ -> isThisState),
-                        session.transactionStart().filter(_ -> mayBeShared),
+                        session.transactionStart().filter(_ -> mayChangeHands),
                         session.role(),
                         session.database(),
-                        session.origin().client()),
-                isCommitting(session));
-    }
-
-    private static boolean isCommitting(Session session) {
-        return session.waitEvent().filter(Session.AWAITS_STANDBYS::equals).isPresent();
+                        origin.client()),
+                session.mayBeCommitting());
     }
 }

@@ -214,7 +214,7 @@ public final class Planner {
         var effect = order.action() == SessionOrder.Action.CANCEL
                 ? "the statement of %s fails, and so does its transaction; the session stays connected"
                 : command.committing()
-                        ? "%s is disconnected without an answer to its commit, which becomes visible although no standby has confirmed it"
+                        ? "%s is disconnected; if it is committing, that commit becomes visible although no standby has confirmed it"
                         : "%s is disconnected, and a transaction that it has open is rolled back";
         var sentence = effect.formatted(order.session());
         plan.clients("%s", sentence);

@@ -8,6 +8,7 @@ import io.matriarch.protocol.activity.ProxyActivity.Link;
 import io.matriarch.protocol.activity.ProxyActivity.Proxy;
 import io.matriarch.protocol.activity.ServerActivity;
 import io.matriarch.protocol.activity.Session;
+import io.matriarch.protocol.activity.SessionOrder;
 import io.matriarch.protocol.activity.SessionOrigin;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
@@ -115,15 +116,41 @@ final class ClientTraceTest {
 
     @Test
     void tellsConnectionsFromOnePortApartByTheirDestination() {
-        assertThat(clientOf(session(8).withPeer(Optional.of("10.0.0.2:40000")))).contains("10.0.0.2:40000");
+        var link = pooled(Proxy.SESSION_POOL, TO_POOLER);
+
+        assertThat(origin(session(8).withPeer(Optional.of("10.0.0.2:40000")), link, link, reading(BALANCED))
+                        .via())
+                .isEmpty();
     }
 
     @Test
-    void aNewConnectionFromAMemberMayBeAProxysThatWasNotSeen() {
-        assertThat(clientOf(session(8))).contains("local");
-        assertThat(clientOf(session(8).withBackendStart(NOW))).isEmpty();
-        assertThat(clientOf(session(8).withBackendStart(NOW).withPeer(Optional.of("10.9.9.9:1"))))
-                .contains("10.9.9.9:1");
+    void aConnectionFromAMemberThatNoProxyHasMayBeOneThatAProxyHasClosed() {
+        assertThat(clientOf(session(8))).isEmpty();
+        assertThat(clientOf(session(8).withPeer(Optional.of("10.0.0.2:1")))).isEmpty();
+        assertThat(clientOf(session(8).withRole(Optional.of("postgres")))).contains("local");
+        assertThat(clientOf(session(8).withPeer(Optional.of("10.9.9.9:1")))).contains("10.9.9.9:1");
+    }
+
+    @Test
+    void anOrderForAPooledSessionHoldsForItsTransactionUnlessASessionPoolsClientIsBusy() {
+        var own = session(7)
+                .withOrigin(new SessionOrigin(Optional.of("10.9.9.9:1"), List.of("pgbouncer pg-1:6433"), false));
+        var shared =
+                own.withOrigin(new SessionOrigin(Optional.empty(), own.origin().via(), true));
+        var idle = own.withTransactionStart(Optional.empty());
+        var later = NOW.plusSeconds(5);
+
+        assertThat(terminating(own, later).transactionStart()).isEqualTo(own.transactionStart());
+        assertThat(terminating(idle, later).stateChange()).isEqualTo(idle.stateChange());
+        assertThat(terminating(shared, NOW).transactionStart()).isEqualTo(own.transactionStart());
+        assertThat(terminating(own, NOW).transactionStart()).isEmpty();
+        assertThat(terminating(own.withPeer(Optional.of("10.9.9.9:1")), later).transactionStart())
+                .isEmpty();
+    }
+
+    private static SessionOrder terminating(Session session, Instant now) {
+        return SessionOrders.command(PRIMARY.id(), session, SessionOrder.Action.TERMINATE, now)
+                .order();
     }
 
     @Test

@@ -14,6 +14,7 @@ import io.matriarch.core.decision.Plan;
 import io.matriarch.core.instance.TaskOperation;
 import io.matriarch.core.leadership.ModelHost;
 import io.matriarch.core.replication.NeededStandbys;
+import io.matriarch.protocol.activity.SessionOrder;
 import io.matriarch.protocol.backup.BackupType;
 import io.matriarch.protocol.backup.RecoveryTarget;
 import io.matriarch.protocol.backup.RestoreSpec;
@@ -149,6 +150,18 @@ final class PlansMatchEventsTest {
                 restore(1),
                 restore(2),
                 new ClusterCommand.Rotate(),
+                new ClusterCommand.EndSession(
+                        instance(1),
+                        new SessionOrder(
+                                SessionOrder.Action.TERMINATE,
+                                4711,
+                                moment.context().now(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.empty()),
+                        false),
                 drain(1, new OperationId("another")),
                 drain(2, new OperationId("another")),
                 replace(1),

@@ -1,7 +1,6 @@
 package io.matriarch.orchestrator.activity;
 
 import io.matriarch.protocol.activity.LockNode;
-import io.matriarch.core.activity.LockTree;
 import io.matriarch.protocol.activity.Pool;
 import io.matriarch.protocol.activity.ServerActivity;
 import io.matriarch.protocol.activity.StatementCost;

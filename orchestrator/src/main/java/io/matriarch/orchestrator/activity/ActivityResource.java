@@ -125,18 +125,18 @@ public final class ActivityResource {
 
     private static ClusterCommand.EndSession command(
             ActivitySurvey survey, InstanceId instance, int pid, Action action) {
-        var session = survey.of(instance)
+        var server = survey.of(instance)
                 .orElseThrow(() -> Rejection.of(new Refusal.NotReady(
                         instance.cluster(),
                         "the sessions of %s cannot be read: %s"
-                                .formatted(instance, String.join("; ", survey.problemsOf(instance))))))
-                .session(pid)
+                                .formatted(instance, String.join("; ", survey.problemsOf(instance))))));
+        var session = server.session(pid)
                 .orElseThrow(() -> new Rejection(
                         Fault.NO_SUCH_RESOURCE, "%s shows no session with the process ID %d".formatted(instance, pid)));
         SessionOrders.refusal(instance, session, action).ifPresent(refusal -> {
             throw Rejection.of(refusal);
         });
-        return SessionOrders.command(instance, session, action);
+        return SessionOrders.command(instance, session, action, server.at());
     }
 
     /** Called once the order is in the journal. */

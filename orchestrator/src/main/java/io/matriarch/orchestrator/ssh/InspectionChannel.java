@@ -1,7 +1,6 @@
 package io.matriarch.orchestrator.ssh;
 
 import io.matriarch.etcd.json.ProtocolJson;
-import io.matriarch.etcd.runtime.Deadline;
 import io.matriarch.orchestrator.inspection.Inspected;
 import io.matriarch.orchestrator.node.NodeConnector.Reach;
 import io.matriarch.protocol.id.NodeAddress;
@@ -59,8 +58,8 @@ final class InspectionChannel implements AutoCloseable {
         return address.equals(host) && channel.isOpen() && !channel.isEOF();
     }
 
-    <A> Inspected<A> ask(Inspection<A> inspection, Deadline deadline) throws SshFailure {
-        return session.within(deadline.leftOrAtLeast(FOR_GREETING), "reading from " + address, () -> {
+    <A> Inspected<A> ask(Inspection<A> inspection, Duration timeout) throws SshFailure {
+        return session.within(timeout, "reading from " + address, () -> {
             var questions = channel.getOutputStream();
             questions.write((ProtocolJson.write(inspection) + "\n").getBytes(StandardCharsets.UTF_8));
             questions.flush();

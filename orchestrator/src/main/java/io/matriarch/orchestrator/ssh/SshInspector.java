@@ -16,22 +16,25 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends inspections over SSH connections of their own, one at a time on each. A member has at most two: one to its agent, and one to a
- * separate process. A connection is kept for a while, because a login takes longer than most answers.
+ * Sends inspections over SSH connections of their own: one for each member and lane, with one question at a time. A connection is kept for a
+ * while, because a login takes longer than most answers.
  */
 final class SshInspector implements Inspector {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(12);
     private static final Duration KEPT = Duration.ofSeconds(30);
 
-    private record Key(InstanceId member, boolean ownProcess) {}
+    private record Key(InstanceId member, Inspection.Lane lane) {}
 
     private final SshConnector connector;
     private final AgentInstallation installation;
@@ -56,9 +59,25 @@ final class SshInspector implements Inspector {
         }
         var profile =
                 SshHostPrograms.profile(cluster.state(), instance.orElseThrow().spec());
-        var line = lines.computeIfAbsent(new Key(member, inspection.needsOwnProcess()), _ -> new Line());
-        var deadline = Deadline.in(TIMEOUT, ticker);
-        return CompletableFuture.supplyAsync(() -> line.ask(profile, inspection, deadline), threads);
+        var line = lines.computeIfAbsent(new Key(member, inspection.lane()), _ -> new Line());
+        var asking = threads.submit(() -> line.ask(profile, inspection));
+        return CompletableFuture.supplyAsync(() -> await(asking), threads);
+    }
+
+    /** The interrupt ends the wait for a turn, or closes the connection. */
+    private static <A> Inspected<A> await(Future<Inspected<A>> asking) {
+        try {
+            return asking.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (TimeoutException late) {
+            return new Inspected.Problem<>("no answer within %d s".formatted(TIMEOUT.toSeconds()));
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+            return new Inspected.Problem<>("the orchestrator is stopping");
+        } catch (ExecutionException bug) {
+            throw new IllegalStateException(bug.getCause());
+        } finally {
+            asking.cancel(true);
+        }
     }
 
     /** Its supervisor keeps trying, so waiting for a login here would tell nothing new. */
@@ -76,17 +95,11 @@ final class SshInspector implements Inspector {
         private @Nullable InspectionChannel channel;
         private Deadline keptUntil = Deadline.in(KEPT, ticker);
 
-        <A> Inspected<A> ask(NodeProfile profile, Inspection<A> inspection, Deadline deadline) {
+        <A> Inspected<A> ask(NodeProfile profile, Inspection<A> inspection) throws InterruptedException {
+            turn.lockInterruptibly();
             try {
-                if (!turn.tryLock(TIMEOUT.dividedBy(2).toMillis(), TimeUnit.MILLISECONDS)) {
-                    return new Inspected.Problem<>("it is still busy with earlier questions");
-                }
-            } catch (InterruptedException stopping) {
-                Thread.currentThread().interrupt();
-                return new Inspected.Problem<>("the orchestrator is stopping");
-            }
-            try {
-                return connected(profile, inspection.needsOwnProcess()).ask(inspection, deadline);
+                return connected(profile, inspection.lane() == Inspection.Lane.OWN_PROCESS)
+                        .ask(inspection, TIMEOUT);
             } catch (SshFailure failure) {
                 disconnect();
                 return new Inspected.Problem<>(failure.why());

@@ -15,6 +15,7 @@ import io.matriarch.core.testing.Scene;
 import io.matriarch.orchestrator.testing.FakeClusters;
 import io.matriarch.orchestrator.testing.Sites;
 import io.matriarch.protocol.access.Attribution;
+import io.matriarch.protocol.activity.SessionOrder;
 import io.matriarch.protocol.backup.BackupCatalog;
 import io.matriarch.protocol.backup.BackupType;
 import io.matriarch.protocol.backup.RecoveryTarget;
@@ -85,6 +86,18 @@ class ClusterMessageSerializerTest {
                 new ClusterCommand.UpgradeMajor(new UpgradeRequest.Start(
                         18, Optional.of(instance(2)), false, true, false, UpgradeConsent.NONE)),
                 new ClusterCommand.Rotate(),
+                new ClusterCommand.EndSession(
+                        InstanceId.parse("pg-test-1"),
+                        new SessionOrder(
+                                SessionOrder.Action.CANCEL,
+                                4711,
+                                Instant.EPOCH,
+                                Optional.of(Instant.EPOCH),
+                                Optional.empty(),
+                                Optional.of("app"),
+                                Optional.empty(),
+                                Optional.empty()),
+                        false),
                 new ClusterCommand.Host(
                         InstanceId.parse("pg-test-2"),
                         new HostRequest.Queue(

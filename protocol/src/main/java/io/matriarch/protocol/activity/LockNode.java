@@ -11,4 +11,3 @@ import io.matriarch.protocol.value.Schema;
  */
 @Schema("LockNode")
 public record LockNode(int pid, int depth, int behind) {}
-

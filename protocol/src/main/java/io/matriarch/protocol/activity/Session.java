@@ -4,6 +4,7 @@ import io.matriarch.protocol.value.Schema;
 import io.matriarch.protocol.value.Withers;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -46,11 +47,19 @@ public record Session(
         implements SessionBuilder.With {
 
     public static final String AUTOVACUUM = "autovacuum worker";
-    /** The wait of a commit for its synchronous standbys. */
-    public static final String AWAITS_STANDBYS = "IPC:SyncRep";
+    /** What a commit waits for. In lower case, because versions differ in that. */
+    public static final List<String> WAITS_OF_A_COMMIT = List.of("syncrep", "walwrite", "walsync");
 
     public boolean isActive() {
         return state.filter("active"::equals).isPresent();
+    }
+
+    /** Whether it waits for a synchronous standby, or for WAL to reach the disk. */
+    public boolean mayBeCommitting() {
+        return waitEvent
+                .map(event -> event.substring(event.indexOf(':') + 1).toLowerCase(Locale.ROOT))
+                .filter(WAITS_OF_A_COMMIT::contains)
+                .isPresent();
     }
 
     /** The sessions in its way; none unless it waits for a lock. */

@@ -180,7 +180,7 @@ public sealed interface ClusterCommand {
     /**
      * Record an order to end one session. Whoever has sent the command then carries it out.
      *
-     * @param committing whether the session's commit waits for a synchronous standby
+     * @param committing whether the session may be in the middle of a commit
      */
     record EndSession(InstanceId instance, SessionOrder order, boolean committing) implements ClusterCommand {}
 

@@ -33,9 +33,21 @@ public sealed interface Inspection<A> {
 
     Class<A> answerType();
 
-    /** Whether its work depends so much on the caller's input that the agent's process must not do it. */
-    default boolean needsOwnProcess() {
-        return false;
+    /** Questions wait only for those of their own lane. */
+    enum Lane {
+        QUICK,
+        /** It can take seconds. */
+        SLOW,
+        /** Its work depends so much on the caller's input that the agent's process must not do it. */
+        OWN_PROCESS
+    }
+
+    default Lane lane() {
+        return switch (this) {
+            case Sessions _, Proxies _, End _ -> Lane.QUICK;
+            case Statements _, Tables _ -> Lane.SLOW;
+            case Logs _ -> Lane.OWN_PROCESS;
+        };
     }
 
     /** What runs and waits in PostgreSQL. */
@@ -75,11 +87,6 @@ public sealed interface Inspection<A> {
         @Override
         public Class<LogExcerpt> answerType() {
             return LogExcerpt.class;
-        }
-
-        @Override
-        public boolean needsOwnProcess() {
-            return true;
         }
     }
 

@@ -12,7 +12,6 @@ import io.matriarch.app.cli.shell.Shell;
 import io.matriarch.orchestrator.activity.ActivityBody;
 import io.matriarch.orchestrator.request.NoBody;
 import io.matriarch.orchestrator.wire.AnswerBody;
-import io.matriarch.orchestrator.wire.WireJson;
 import io.matriarch.protocol.activity.SessionOrder;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
@@ -118,10 +117,10 @@ public final class ActivityCommand extends PlannedCommand {
     }
 
     private int show(ActivityBody activity) {
-        if (watch && format().isJson()) {
-            shell().say(WireJson.lenient().valueToTree(activity).toString());
+        if (format().isJson()) {
+            shell().say(PlainText.json(activity, watch));
         } else {
-            format().show(shell(), activity, () -> text(activity).forEach(shell()::say));
+            text(activity).forEach(shell()::say);
         }
         for (var member : activity.members()) {
             member.problems()

@@ -1,10 +1,9 @@
 package io.matriarch.app.cli.activity;
 
-import io.matriarch.protocol.activity.LockNode;
 import io.matriarch.app.cli.shell.Table;
-import io.matriarch.core.activity.LockTree;
 import io.matriarch.core.text.Amounts;
 import io.matriarch.orchestrator.activity.ActivityBody;
+import io.matriarch.protocol.activity.LockNode;
 import io.matriarch.protocol.activity.LockWait;
 import io.matriarch.protocol.activity.ServerActivity;
 import io.matriarch.protocol.activity.Session;
