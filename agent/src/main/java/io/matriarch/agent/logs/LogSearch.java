@@ -76,13 +76,10 @@ final class LogSearch {
         var whole = segment.log().format().text(message);
         var text = whole.substring(0, Math.min(whole.length(), MOST_CHARS_OF_AN_ENTRY));
         var truncated = text.length() < whole.length() || message.end() - message.start() >= LogSegment.LEAST_BYTES;
-        if (!matches(text)) {
-            searchedInPart += truncated ? 1 : 0;
-            return Optional.empty();
-        }
-        // Redaction is slower than most expressions. The second search keeps them from finding a password.
+        // Whether an expression matches must not depend on a password.
         var redacted = Redaction.of(text);
-        if (!redacted.equals(text) && !matches(redacted)) {
+        if (!matches(redacted)) {
+            searchedInPart += truncated ? 1 : 0;
             return Optional.empty();
         }
         return Optional.of(new LogEntry(

@@ -1,5 +1,6 @@
 package io.matriarch.agent.system;
 
+import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
@@ -25,6 +26,10 @@ public final class Redaction {
     private Redaction() {}
 
     public static String of(String line) {
-        return IN_URL.matcher(SECRET.matcher(line).replaceAll(INSTEAD)).replaceAll(INSTEAD);
+        // Few lines have either, and a plain search is many times faster.
+        var text = line.toLowerCase(Locale.ROOT).contains("password")
+                ? SECRET.matcher(line).replaceAll(INSTEAD)
+                : line;
+        return text.contains("://") ? IN_URL.matcher(text).replaceAll(INSTEAD) : text;
     }
 }

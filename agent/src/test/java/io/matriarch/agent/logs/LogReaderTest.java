@@ -186,6 +186,7 @@ class LogReaderTest {
 
         assertThat(texts(logs.read(newest(9)))).singleElement().asString().endsWith("***");
         assertThat(logs.read(grep("hush")).entries()).isEmpty();
+        assertThat(logs.read(grep("wrong guess|\\*\\*\\*")).entries()).hasSize(1);
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.matriarch.agent.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -40,6 +41,14 @@ class RedactionTest {
     void keepsWhatStandsBehind() {
         assertThat(Redaction.of("ALTER ROLE alice PASSWORD 'hush' VALID UNTIL 'infinity'"))
                 .isEqualTo("ALTER ROLE alice PASSWORD *** VALID UNTIL 'infinity'");
+    }
+
+    @Test
+    @Timeout(10)
+    void aTextOfManyUrlsTakesNoLongerThanAnother() {
+        var text = "://:".repeat(500_000);
+
+        assertThat(Redaction.of(text + " ://a:hush@b")).isEqualTo(text + " ://a:***@b");
     }
 
     @Test

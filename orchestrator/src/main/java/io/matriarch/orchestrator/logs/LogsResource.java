@@ -85,7 +85,8 @@ public final class LogsResource {
                             .ask(view, member, new Inspection.Logs(asked))
                             .thenApply(inspected -> new LogMerge.Reply(member, asked, inspected));
                 }))
-                .thenApply(replies -> Responses.json(200, LogMerge.of(cluster, query, replies, now)));
+                .thenApply(replies -> Responses.with(
+                        Responses.json(200, LogMerge.of(cluster, query, replies, now)), "Cache-Control", "no-store"));
     }
 
     private static LogQuery query(Call call, Instant now) {

@@ -84,8 +84,8 @@ final class SshInspector implements Inspector {
     private static Optional<String> whyLost(ClusterView cluster, InstanceId member) {
         return cluster.live()
                 .map(live -> cluster.context(live.at()).observed().node(member).contact())
-                .flatMap(contact -> contact instanceof Contact.Detached(var _, var hostAnswers, var why) && !hostAnswers
-                        ? Optional.of("its host is unreachable: " + why)
+                .flatMap(contact -> contact instanceof Contact.Detached(var _, var hostAnswers, var _) && !hostAnswers
+                        ? Optional.of("its host is unreachable")
                         : Optional.empty());
     }
 

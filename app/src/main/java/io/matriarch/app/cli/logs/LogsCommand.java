@@ -1,8 +1,5 @@
 package io.matriarch.app.cli.logs;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.json.JsonWriteFeature;
-import com.fasterxml.jackson.databind.ObjectWriter;
 import io.matriarch.app.cli.client.ClientCommand;
 import io.matriarch.app.cli.client.Paths;
 import io.matriarch.app.cli.client.Query;
@@ -16,7 +13,6 @@ import io.matriarch.app.cli.shell.Shell;
 import io.matriarch.app.cli.shell.Times;
 import io.matriarch.orchestrator.logs.LogsBody;
 import io.matriarch.orchestrator.logs.LogsBody.Note;
-import io.matriarch.orchestrator.wire.WireJson;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.logs.LogQuery;
@@ -49,9 +45,6 @@ public final class LogsCommand extends ClientCommand {
 
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
     private static final Duration WHILE_BEHIND = Duration.ofMillis(100);
-
-    /** Escapes leave nothing that a terminal would act on. */
-    private static final ObjectWriter JSON = WireJson.lenient().writer().with(JsonWriteFeature.ESCAPE_NON_ASCII);
 
     @Parameters(index = "0", paramLabel = "CLUSTER", description = "Cluster name.")
     @SuppressWarnings("NullAway.Init") // picocli fills it in
@@ -179,7 +172,8 @@ public final class LogsCommand extends ClientCommand {
 
     /** @param said the notes of the answer before, which are not repeated */
     private void show(LogsBody body, List<Note> said) {
-        body.entries().forEach(entry -> shell().say(output.isJson() ? json(entry) : LogLines.of(entry)));
+        body.entries()
+                .forEach(entry -> shell().say(output.isJson() ? PlainText.json(entry, true) : LogLines.of(entry)));
         body.notes().stream()
                 .filter(note -> !said.contains(note))
                 .forEach(note -> shell().warn(PlainText.line(note.instance() + ": " + note.message())));
@@ -193,13 +187,5 @@ public final class LogsCommand extends ClientCommand {
                 .filter(note -> note.kind().equals(Note.UNREACHABLE))
                 .map(Note::instance)
                 .toList();
-    }
-
-    private static String json(LogsBody.Entry entry) {
-        try {
-            return JSON.writeValueAsString(entry);
-        } catch (JsonProcessingException ours) {
-            throw new IllegalStateException("cannot write a log entry as JSON", ours);
-        }
     }
 }
