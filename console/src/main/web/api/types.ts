@@ -8,6 +8,23 @@ export interface AbortRequest {
   force?: boolean;
 }
 
+/** An instance that stays away until its host returns. */
+export interface AbsentInstance {
+  instance: InstanceId;
+  /** `lost`: unreachable for the lease's TTL, or as primary for `pg_rto`; `unbuilt`: lost before it has joined; `drained`: kept stopped by `host drain` or `host maintain`. */
+  reason: "lost" | "unbuilt" | "drained";
+}
+
+/** What runs and waits on the members of a cluster. */
+export interface Activity {
+  /** Its name. */
+  cluster: ClusterName;
+  /** False unless the caller is an admin. */
+  statementsShown: boolean;
+  /** The primary first. */
+  members: MemberActivity[];
+}
+
 /** An instance to add to a cluster. */
 export interface AddInstanceRequest {
   /** Unique in the cluster. */
@@ -233,6 +250,8 @@ export interface Cluster {
   rows: Row[];
   /** Result of applying the declared roles, databases, privileges and access rules. */
   contents: Contents;
+  /** The instances that a command does not wait for. */
+  absent?: AbsentInstance[];
 }
 
 /** Cluster name: 1 to 63 characters of a-z, A-Z, 0-9 and -, not starting or ending with -. */
@@ -412,7 +431,7 @@ export interface Handover {
 export interface Harm {
   /** To be sent in the header `Agreed-Harms`. */
   id: string;
-  kind: "stops-cluster" | "stops-commits" | "reboots-host" | "takes-stanza" | "destroys-data";
+  kind: "stops-cluster" | "stops-commits" | "ends-transactions" | "ends-operation" | "reboots-host" | "takes-stanza" | "destroys-data";
   message: string;
 }
 
@@ -534,6 +553,65 @@ export interface InstanceDetails {
 /** Instance name: `<cluster>-<seq>`. */
 export type InstanceId = string;
 
+/** A session that blocks or waits. Each follows the one that blocks it, after that one's earlier branches. */
+export interface LockNode {
+  /** Its process ID; 0 is a prepared transaction. */
+  pid: number;
+  /** 0 for a cause: it waits for no lock, or is part of a deadlock. */
+  depth: number;
+  /** How many sessions wait behind it, at any depth. */
+  behind: number;
+}
+
+/** A lock that a session waits for. */
+export interface LockWait {
+  /** Such as `AccessExclusiveLock`. */
+  mode: string;
+  /** What is locked, such as `public.orders` or `a row of public.orders`. */
+  object: string;
+  /** When the wait began. */
+  since?: string;
+  /** The process IDs of up to five sessions in its way, those that do not wait themselves first; 0 is a prepared transaction. */
+  blockedBy: number[];
+}
+
+/** One message of a program, with all its lines. */
+export interface LogEntry {
+  /** By the clock of its host. */
+  time: string;
+  /** Whether it has no credible timestamp; it was then written at or before `time`. */
+  estimated: boolean;
+  instance: InstanceId;
+  source: "postgres" | "agent" | "watchdog" | "haproxy" | "pgbouncer" | "pgbackrest" | "exporter" | "other";
+  /** Below the instance's directory, or absolute. */
+  file: string;
+  /** Without passwords. Users of the database can put any characters there, so show it only as text. */
+  text: string;
+  /** Whether the end of the text is missing. */
+  truncated: boolean;
+}
+
+/** Something that could not be read or searched on a member. */
+export interface LogNote {
+  instance: InstanceId;
+  /** `unreachable` if it gave no answer. */
+  kind: "unreachable" | "incomplete";
+  message: string;
+}
+
+/** Entries from the logs of a cluster's members. */
+export interface Logs {
+  cluster: ClusterName;
+  /** The oldest first. */
+  entries: LogEntry[];
+  /** What is missing from them, and why. */
+  notes: LogNote[];
+  /** Whether a limit has left entries unread: older ones, or with a cursor newer ones, which can be requested at once. */
+  more: boolean;
+  /** Requests what is written after this answer; absent with `until`, or if there are too many members. */
+  cursor?: string;
+}
+
 /** WAL of the old primary that the new one lacks. */
 export interface Loss {
   /** Known to be missing at the decision. */
@@ -565,6 +643,26 @@ export interface MajorUpgradeRequest {
   resetSubscriptions?: boolean;
   /** The roles whose code may run as the superuser while the schema is restored. */
   trust?: string[];
+}
+
+/** One member. */
+export interface MemberActivity {
+  /** Its name. */
+  instance: InstanceId;
+  /** Whether it is the primary, or the leader of a standby cluster. */
+  primary: boolean;
+  /** Absent if PostgreSQL could not be read. */
+  server?: ServerActivity;
+  /** Who blocks whom. */
+  lockTree: LockNode[];
+  /** Those with clients, the longest queue first. */
+  pools: Pool[];
+  /** The 20 that have taken the most time, if they were asked for. */
+  statements?: StatementCost[];
+  /** Only on the primary, if they were asked for. */
+  tables?: TableReport;
+  /** What could not be read, and why. */
+  problems: string[];
 }
 
 /** The options of a minor upgrade. */
@@ -619,7 +717,7 @@ export interface PendingParameter {
 
 /** One bar of a waterfall. Phases follow each other without a gap. */
 export interface Phase {
-  name: "detect" | "wait" | "fence" | "confirm" | "refused" | "restart" | "detach" | "promote" | "first-write" | "checkpoint" | "stop";
+  name: "detect" | "wait" | "fence" | "confirm" | "refused" | "restart" | "detach" | "promote" | "first-write" | "checkpoint" | "drain" | "stop";
   description: string;
   /** Since the incident began. */
   offset_seconds: number;
@@ -643,6 +741,28 @@ export interface Plan {
   warnings: string[];
   /** The consequences to which an operator should agree first. */
   harms: Harm[];
+}
+
+/** One pool of a PgBouncer. */
+export interface Pool {
+  /** Of that PgBouncer. */
+  port: number;
+  /** Of its clients. */
+  database: string;
+  /** Of its clients. */
+  role: string;
+  /** `session`, `transaction` or `statement`. */
+  mode: string;
+  /** How many are connected. */
+  clients: number;
+  /** How many of them wait for a server connection. */
+  waiting: number;
+  /** Of the first in that queue. */
+  longestWait: string;
+  /** Server connections that have a client. */
+  busyServers: number;
+  /** Server connections that have none. */
+  idleServers: number;
 }
 
 /** What `switchover` or `failover` would do now. */
@@ -1820,6 +1940,8 @@ export interface RunningOperation {
   /** The caller; absent if Matriarch started it. */
   requestedBy?: string;
   waitsFor: string;
+  /** Why it cannot go on until a host returns or an operator acts. */
+  blockedBy?: string;
   deadline: string;
   /** What happens then. */
   atDeadline: string;
@@ -1852,6 +1974,22 @@ export interface ScheduledSwitchoverRequest {
   dryRun?: boolean;
 }
 
+/** What runs and waits in one server. */
+export interface ServerActivity {
+  /** The server's time. */
+  at: string;
+  /** How many sessions of clients it has. */
+  connections: number;
+  /** How many it allows. */
+  maxConnections: number;
+  /** At most 1,000: first those that block or wait, then by the age of their transaction. */
+  sessions: Session[];
+  /** How many more there are. */
+  omitted: number;
+  /** What keeps VACUUM from removing dead rows, the oldest first. */
+  vacuumBlockers: VacuumBlocker[];
+}
+
 /** An HAProxy port on every host, and the instances it routes to. */
 export interface Service {
   /** `<cluster>-<suffix>`, such as pg-test-primary. */
@@ -1868,6 +2006,51 @@ export interface Service {
   members: InstanceId[];
   /** Members that are used only when no other member is available. */
   backups: InstanceId[];
+}
+
+/** A row of `pg_stat_activity`. Its times are by the server's clock. */
+export interface Session {
+  /** Its process ID. */
+  pid: number;
+  /** Its `backend_type`. */
+  type: string;
+  /** Whether it belongs to PostgreSQL, to replication or to Matriarch; such a session cannot be ended. */
+  internal: boolean;
+  /** Who has logged in. */
+  role?: string;
+  /** Where. */
+  database?: string;
+  /** Its `application_name`, which the client chooses. */
+  application?: string;
+  /** Such as `active` or `idle in transaction`. */
+  state?: string;
+  /** Type and name, such as `IPC:SyncRep`. */
+  waitEvent?: string;
+  /** When it began. */
+  backendStart: string;
+  /** Absent outside of a transaction. */
+  transactionStart?: string;
+  /** When its present statement began, or its last one ended. */
+  stateChange?: string;
+  /** The first 1,024 bytes of its present or last statement; only for an admin. */
+  statement?: string;
+  /** The lock for which it waits. */
+  lock?: LockWait;
+  /** The address and port that PostgreSQL sees; absent on the Unix socket. */
+  peer?: string;
+  /** Where its client is. */
+  origin: SessionOrigin;
+  active: boolean;
+}
+
+/** Where a session's client is. */
+export interface SessionOrigin {
+  /** Its own address and port, or `local` on a Unix socket; absent if the session has none or it is not certain. */
+  client?: string;
+  /** The proxies that it passes, from the client to the server, such as `haproxy pg-test-2:5433`. */
+  via: string[];
+  /** Whether a pooler gives the session to another client after each transaction. */
+  sharedConnection: boolean;
 }
 
 /** An object that is not as declared. */
@@ -2010,6 +2193,28 @@ export interface State {
   state: ReplayedClusterState;
 }
 
+/** A row of `pg_stat_statements`, counted since its last reset. */
+export interface StatementCost {
+  /** As text, because it has 64 bits. */
+  queryId: string;
+  /** Who has run it. */
+  role?: string;
+  /** Where. */
+  database?: string;
+  /** How often it has finished. */
+  calls: number;
+  /** Of its executions. */
+  totalTime: string;
+  /** Returned or changed. */
+  rows: number;
+  /** From outside of the shared buffers. */
+  blocksRead: number;
+  /** To temporary files. */
+  tempBlocksWritten: number;
+  /** Its first 1,024 bytes. */
+  statement?: string;
+}
+
 /** A backup. */
 export interface StoredBackup {
   backup: Backup;
@@ -2053,6 +2258,38 @@ export interface SwitchoverRequest {
   acceptDifferences?: boolean;
 }
 
+/** The tables of all databases that need VACUUM most. */
+export interface TableReport {
+  /** Up to 20. */
+  mostDeadRows: TableState[];
+  /** The 10 that are nearest to wraparound. */
+  oldest: TableState[];
+  /** The server's `autovacuum_freeze_max_age`. */
+  freezeMaxAge: number;
+  /** The databases that were not read, each with the reason. */
+  skipped: string[];
+}
+
+/** What the statistics say of a table or a materialized view. */
+export interface TableState {
+  /** Where it is. */
+  database: string;
+  /** With its schema. */
+  name: string;
+  /** An estimate. */
+  liveRows: number;
+  /** An estimate. */
+  deadRows: number;
+  /** Of its oldest unfrozen transaction ID, with its TOAST table; writes stop shortly before 2,147,483,647. */
+  xidAge: number;
+  /** The same for multixact IDs. */
+  multixactAge: number;
+  /** By hand or by autovacuum. */
+  lastVacuum?: string;
+  /** False if it is turned off for this table or the server. */
+  autovacuum: boolean;
+}
+
 /** A named token. */
 export interface Token {
   name: string;
@@ -2093,6 +2330,20 @@ export interface Trigger {
   at: string;
   text: string;
   evidence: Fact[];
+}
+
+/** Something that needs old row versions, so that VACUUM cannot remove them. */
+export interface VacuumBlocker {
+  /** `session`, `standby`, `slot` or `prepared transaction`. */
+  kind: string;
+  /** A session's process ID, or the name of the standby, slot or prepared transaction. */
+  name: string;
+  /** Absent if it concerns all databases. */
+  database?: string;
+  /** How many transactions have begun since the oldest one that it needs. */
+  xidAge: number;
+  /** When its transaction began or was prepared. */
+  since?: string;
 }
 
 /** Whether a cluster's live state equals the replay of its journal. */

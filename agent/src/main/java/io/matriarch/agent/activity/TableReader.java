@@ -26,14 +26,18 @@ public final class TableReader {
             ORDER BY age(datfrozenxid) > current_setting('autovacuum_freeze_max_age')::int DESC,
                 pg_stat_get_db_tuples_updated(oid) + pg_stat_get_db_tuples_deleted(oid) DESC""";
 
+    /** Every catalog has a few dead rows. The statistics begin anew on a promoted standby, and then lack the live rows. */
     private static final String TABLES = """
             WITH tables AS MATERIALIZED (
-                SELECT c.oid, c.reloptions, c.relpages, pg_stat_get_dead_tuples(c.oid) AS dead,
+                SELECT c.oid, c.reloptions, c.relpages, c.reltuples,
+                    CASE WHEN c.oid >= 16384 OR pg_stat_get_dead_tuples(c.oid) >= 1000 THEN pg_stat_get_dead_tuples(c.oid) ELSE 0 END AS dead,
                     greatest(age(c.relfrozenxid), age(t.relfrozenxid)) AS age,
                     greatest(mxid_age(c.relminmxid), mxid_age(t.relminmxid)) AS multixact_age
                 FROM pg_class c LEFT JOIN pg_class t ON t.oid = c.reltoastrelid
-                WHERE c.relkind IN ('r', 'm') AND c.relfrozenxid::text <> '0')
-            SELECT oid::regclass::text AS name, pg_stat_get_live_tuples(oid) AS live, dead, age, multixact_age,
+                WHERE c.relkind IN ('r', 'm') AND c.relfrozenxid::text <> '0' AND (NOT c.relisshared OR current_database() = 'postgres'))
+            SELECT oid::regclass::text AS name, dead, age, multixact_age,
+                greatest(pg_stat_get_live_tuples(oid), CASE WHEN coalesce(pg_stat_get_last_analyze_time(oid),
+                    pg_stat_get_last_autoanalyze_time(oid)) IS NULL THEN reltuples::bigint END) AS live,
                 greatest(pg_stat_get_last_vacuum_time(oid), pg_stat_get_last_autovacuum_time(oid)) AS vacuumed,
                 current_setting('autovacuum')::bool AND NOT EXISTS (SELECT FROM pg_options_to_table(reloptions)
                     WHERE CASE option_name WHEN 'autovacuum_enabled' THEN NOT option_value::bool END) AS autovacuum

@@ -2,7 +2,9 @@ package io.matriarch.app.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertAll;
 
+import org.junit.jupiter.api.function.Executable;
 import io.matriarch.orchestrator.activity.ActivityBody;
 import io.matriarch.orchestrator.wire.WireJson;
 import io.matriarch.protocol.activity.LockNode;
@@ -90,7 +92,7 @@ public final class ActivitySystemIT {
 
     @AfterEach
     void removeLab() {
-        lab.printLogs("pg-shop-1/agent");
+        lab.printLogs("agent.log");
         lab.close();
         threads.shutdownNow();
     }
@@ -110,16 +112,21 @@ public final class ActivitySystemIT {
                 () -> site.hosts().stream()
                         .allMatch(host -> Stream.of(5433, 5434, 5436, 5438).allMatch(port -> answers(host, port))));
 
-        everyPortOfEveryHostShowsItsClient();
-        aLockQueueIsShownAndEnded();
-        aQueueOfAPoolIsShown();
-        tablesAndStatementsAreShownWhateverUsersDo();
-        anAbandonedStatementHasNoClient();
-        aLockThatBlocksLoginsIsShown();
-        itWorksWhenAllConnectionsAreUsedUp();
-        aClientIsFollowedThroughAFormerPrimaryAndAFormerWorker();
-        itWorksWithoutAnAgentAndBesideALostHost();
-        assertThat(site.run("events", site.name(), "--output", "json")).doesNotContain("4111", "failover-started");
+        assertAll(Stream.<Executable>of(
+                        this::everyPortOfEveryHostShowsItsClient,
+                        this::aLockQueueIsShownAndEnded,
+                        this::aQueueOfAPoolIsShown,
+                        this::tablesAndStatementsAreShownWhateverUsersDo,
+                        this::anAbandonedStatementHasNoClient,
+                        this::aLockThatBlocksLoginsIsShown,
+                        this::itWorksWhenAllConnectionsAreUsedUp,
+                        this::aClientIsFollowedThroughAFormerPrimaryAndAFormerWorker,
+                        this::itWorksWithoutAnAgentAndBesideALostHost)
+                .map(stage -> () -> {
+                    disconnect();
+                    stage.execute();
+                }));
+        assertThat(site.run("events", site.name(), "--output", "json")).doesNotContain("update cards", "failover-started");
     }
 
     private void everyPortOfEveryHostShowsItsClient() throws Exception {
@@ -139,7 +146,6 @@ public final class ActivitySystemIT {
                                 sessionOf(client, activity).origin().client())
                         .as(client.name())
                         .contains(client.address()));
-        disconnect();
     }
 
     private void aLockQueueIsShownAndEnded() throws Exception {
@@ -147,6 +153,7 @@ public final class ActivitySystemIT {
                 .run("create table cards as select generate_series(1, 1000) id; grant all on cards to web");
         var holder = connect("web", "shop", 2, 5433).run("begin; update cards set id = 4111 where id = 1");
         owner.run("delete from cards where id > 300 and id < 1000");
+        owner.connection().close(); // This publishes its statistics.
         var forRow = start(connect("app", "shop", 3, 5433), "update cards set id = 0 where id = 1", 1);
         var migration = connect("app", "shop", 3, 5436);
         var altering = start(migration, "alter table cards add note text", 2);
@@ -189,7 +196,6 @@ public final class ActivitySystemIT {
         var sender = site.sql("select min(pid) from pg_stat_replication");
         assertThat(lab.matriarch("activity", site.name(), "--terminate", sender).output())
                 .contains("belongs to PostgreSQL");
-        disconnect();
     }
 
     private void aQueueOfAPoolIsShown() throws Exception {
@@ -203,7 +209,6 @@ public final class ActivitySystemIT {
                         .anyMatch(pool -> pool.database().equals("small")
                                 && pool.waiting() == 1
                                 && pool.longestWait().isPositive()));
-        disconnect();
     }
 
     private void tablesAndStatementsAreShownWhateverUsersDo() throws Exception {
@@ -227,7 +232,6 @@ public final class ActivitySystemIT {
                 .run("begin; alter view pg_stat_activity rename to a; alter view pg_locks rename to b");
         assertThat(site.run("activity", site.name())).contains("waits for AccessShareLock on public.cards");
         connect("admin", "shop", 1, 5432).run("rollback prepared 'left'");
-        disconnect();
     }
 
     private void anAbandonedStatementHasNoClient() throws Exception {
@@ -246,7 +250,6 @@ public final class ActivitySystemIT {
         var session = sessionOf(impatient, read());
         assertThat(session.origin().client()).isEmpty();
         assertThat(session.statement().orElseThrow()).contains("password ***");
-        disconnect();
     }
 
     private void aLockThatBlocksLoginsIsShown() throws Exception {
@@ -257,7 +260,6 @@ public final class ActivitySystemIT {
                 () -> read().members().getFirst().server().isPresent());
         assertThat(sessionOf(holder, read()).state()).contains("idle in transaction");
         holder.run("rollback");
-        disconnect();
     }
 
     private void itWorksWhenAllConnectionsAreUsedUp() throws Exception {
@@ -280,7 +282,6 @@ public final class ActivitySystemIT {
                 "--terminate",
                 Integer.toString(sessionOf(first, activity).pid()));
         assertThatThrownBy(() -> first.run("select 1")).isInstanceOf(SQLException.class);
-        disconnect();
     }
 
     private void aClientIsFollowedThroughAFormerPrimaryAndAFormerWorker() throws Exception {
@@ -299,7 +300,6 @@ public final class ActivitySystemIT {
                         Optional.of(client.address()),
                         List.of("haproxy pg-shop-3:5433", "pgbouncer pg-shop-1:6433", "pgbouncer pg-shop-2:6433"),
                         true));
-        disconnect();
     }
 
     private void itWorksWithoutAnAgentAndBesideALostHost() throws Exception {

@@ -415,6 +415,7 @@ final class PlansMatchEventsTest {
                         ClusterCommand.Backup _,
                         ClusterCommand.Restore _,
                         ClusterCommand.Rotate _,
+                        ClusterCommand.EndSession _,
                         ClusterCommand.StartJob _,
                         ClusterCommand.Host _,
                         ClusterCommand.Site _ -> false;

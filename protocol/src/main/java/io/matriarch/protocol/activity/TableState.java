@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param database where it is
  * @param name with its schema
  * @param liveRows an estimate
- * @param deadRows an estimate
+ * @param deadRows an estimate; 0 for a catalog with fewer than 1,000
  * @param xidAge of its oldest unfrozen transaction ID, with its TOAST table; writes stop shortly before 2,147,483,647
  * @param multixactAge the same for multixact IDs
  * @param lastVacuum by hand or by autovacuum
