@@ -1,5 +1,5 @@
 import { useCaller } from "../shell/caller";
-import type { Action } from "./actions";
+import { type Action, subjectOf } from "./actions";
 
 interface Props {
   action: Action;
@@ -16,7 +16,7 @@ export function ActionButton({ action, stale, onOpen }: Props) {
     <button
       disabled={obstacle !== undefined}
       title={obstacle}
-      aria-label={action.instance && `${action.label} ${action.instance}`}
+      aria-label={action.instance && `${action.label} ${subjectOf(action)}`}
       onClick={() => onOpen(action)}
     >
       {action.label}

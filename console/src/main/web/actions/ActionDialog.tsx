@@ -1,7 +1,7 @@
 import { useEffect, useRef, useState } from "react";
 import type { Answer } from "../api/types";
 import { Notice } from "../parts/common";
-import type { Action, Shown } from "./actions";
+import { type Action, type Shown, subjectOf } from "./actions";
 import { Confirmation } from "./Confirmation";
 import { follow } from "./followed";
 import { Progress } from "./Progress";
@@ -16,7 +16,7 @@ interface Props {
 /** Preview, confirmation and progress of one command. */
 export function ActionDialog({ action, shown, stale, onClose }: Props) {
   const { cluster } = shown;
-  const title = `${action.label} ${action.instance ?? cluster.name}`;
+  const title = `${action.label} ${subjectOf(action) ?? cluster.name}`;
   const dialog = useRef<HTMLDialogElement>(null);
   const [accepted, setAccepted] = useState<{ answer: Answer; before: Shown }>();
   useEffect(() => dialog.current?.showModal(), []);

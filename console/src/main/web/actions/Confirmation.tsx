@@ -32,7 +32,10 @@ export function Confirmation({ action, cluster, stale, onSent, onClose }: Props)
   const fields = action.choice && choice ? { [action.choice.field]: choice } : {};
   const previewPath = action.decision && offered ? clusterPath(cluster.name, action.decision, fields) : undefined;
   const preview = useResource<Preview>(previewPath, { version: reviewed });
-  const route = action.route.replace("{id}", encodeURIComponent(action.instance ?? ""));
+  const { session } = action;
+  const route = action.route
+    .replace("{id}", encodeURIComponent(action.instance ?? ""))
+    .replace("{pid}", String(session?.pid));
   // Names the previewed candidate, since the most advanced replica can change without an event.
   const target = preview.data?.decision.target;
   const body = action.choice && target ? { [action.choice.field]: target } : (action.body ?? fields);
@@ -40,7 +43,7 @@ export function Confirmation({ action, cluster, stale, onSent, onClose }: Props)
   const planPath = previewed ? clusterPath(cluster.name, route, { dryRun: "true" }) : undefined;
   const { plan, refusal } = usePlan(planPath, body, reviewed);
   const harms = plan?.harms.map(({ id }) => id) ?? [];
-  const name = action.instance ?? cluster.name;
+  const name = String(session?.pid ?? action.instance ?? cluster.name);
   const destructive = action.destructive || harms.length > 0;
   const confirmed = !destructive || typed.trim() === name;
   const changed = cluster.sequence !== reviewed.sequence;
@@ -76,6 +79,7 @@ export function Confirmation({ action, cluster, stale, onSent, onClose }: Props)
         </Notice>
       )}
       {action.choice && <Choice label={action.choice.label} options={options} value={choice} onChange={setChoice} />}
+      {session?.view}
       <section className="preview stack tight" aria-label="Preview">
         <h3>Preview</h3>
         {!offered && <Notice tone="critical">{choice} is no longer a replica. Choose another, or cancel.</Notice>}
@@ -88,13 +92,14 @@ export function Confirmation({ action, cluster, stale, onSent, onClose }: Props)
         <input value={reason} maxLength={500} onChange={(event) => setReason(event.target.value)} />
       </label>
       {destructive && <TypedName name={name} typed={typed} onChange={setTyped} />}
+      {session?.obstacle && !sending && <Notice tone="warning">{session.obstacle}</Notice>}
       {problem && <Notice tone="critical">{problemOf(problem)}</Notice>}
       {changed && !sending && !outdated && (
         <Notice tone="warning">The cluster has new events since this preview.</Notice>
       )}
       <div className="row end">
         <button type="button" onClick={onClose}>
-          {sending ? "Close" : "Cancel"}
+          {sending || session ? "Close" : "Cancel"}
         </button>
         {(changed || refusal || problem || preview.data?.accepted === false) && !sending && (
           <button type="button" onClick={refresh}>
@@ -103,7 +108,7 @@ export function Confirmation({ action, cluster, stale, onSent, onClose }: Props)
         )}
         <button
           className={destructive ? "danger" : "primary"}
-          disabled={stale || changed || outdated || sending || !plan || !confirmed}
+          disabled={stale || changed || outdated || sending || !plan || !confirmed || session?.obstacle !== undefined}
         >
           {sending ? "Sending…" : `Confirm ${action.label.toLowerCase()}`}
         </button>

@@ -1,3 +1,4 @@
+import type { ReactNode } from "react";
 import type { Backup, Cluster, OperationExit } from "../api/types";
 import { toneOf } from "../fleet/health";
 
@@ -13,17 +14,23 @@ export interface Action {
   /** Below /v1/clusters/{name}, as in openapi.json. */
   route: string;
   instance?: string;
+  /** The session on that instance, how the dialog shows it, and why the command cannot be confirmed now. */
+  session?: { pid: number; view?: ReactNode; obstacle?: string };
   /** The fixed fields of the request. */
   body?: object;
   /** A field of the request that the user chooses; the first option is the default, and "" leaves the field out. */
   choice?: { field: string; label: string; options: (cluster: Cluster) => [value: string, label: string][] };
   /** The route that shows how the server chooses its candidate, if it does. */
   decision?: string;
-  /** The user must type the name of the instance, or else of the cluster. A plan with a harm requires that too. */
+  /** The user must type the process ID, or the name of the instance or else the cluster. A plan with a harm requires that too. */
   destructive?: boolean;
   /** What the page lacks of the result, if anything. An agent reports the end of a task before it reports its effect. */
   awaited?: (now: Shown, before: Shown) => string | undefined;
 }
+
+/** What the command acts on, unless that is the cluster. */
+export const subjectOf = ({ instance, session }: Action) =>
+  session ? `session ${session.pid} on ${instance}` : instance;
 
 const replicas = (cluster: Cluster) => cluster.rows.filter((row) => row.instance !== cluster.leader);
 
