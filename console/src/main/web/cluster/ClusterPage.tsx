@@ -2,6 +2,7 @@ import { useState } from "react";
 import { ActionDialog } from "../actions/ActionDialog";
 import { ActionButton } from "../actions/ActionButton";
 import { type Action, BACKUP, PAUSE, RESUME, SWITCHOVER } from "../actions/actions";
+import { ActivityView } from "../activity/ActivityView";
 import { clusterPath } from "../api/client";
 import { useResource, useStale } from "../api/resource";
 import { useAnnouncedSequence } from "../api/stream";
@@ -9,6 +10,7 @@ import type { Backup, Cluster } from "../api/types";
 import { healthOf, keepsPrimary } from "../fleet/health";
 import { HistoryView } from "../history/HistoryView";
 import { IncidentView } from "../history/IncidentView";
+import { LogsView } from "../logs/LogsView";
 import { Badge, Freshness, Loading, NotFound, Notice } from "../parts/common";
 import { dateTime, words } from "../parts/format";
 import { clusterLink, positiveInteger, useTitle } from "../shell/location";
@@ -18,6 +20,8 @@ import { Overview } from "./Overview";
 /** `views` are the segments after the cluster's name for which the tab is the current one. */
 const TABS: { label: string; below: string; views: (string | undefined)[] }[] = [
   { label: "Overview", below: "", views: [undefined] },
+  { label: "Activity", below: "/activity", views: ["activity"] },
+  { label: "Logs", below: "/logs", views: ["logs"] },
   { label: "History", below: "/history", views: ["history", "incidents"] },
 ];
 
@@ -85,6 +89,10 @@ export function ClusterPage({ name, below }: { name: string; below: string[] }) 
       <Conditions cluster={cluster} />
       {view === undefined ? (
         <Overview cluster={cluster} samples={samples} backups={backups} button={button} />
+      ) : view === "activity" ? (
+        <ActivityView cluster={cluster} stale={stale} />
+      ) : view === "logs" ? (
+        <LogsView cluster={cluster} />
       ) : view === "history" ? (
         <HistoryView cluster={cluster} />
       ) : incident ? (

@@ -92,7 +92,7 @@ export function Freshness({ of, stale, children }: { of: Resource<unknown>; stal
   );
 }
 
-function Age({ since }: { since: number }) {
+export function Age({ since }: { since: number }) {
   const [now, setNow] = useState(Date.now);
   useEffect(() => {
     const timer = setInterval(() => setNow(Date.now()), 1000);
