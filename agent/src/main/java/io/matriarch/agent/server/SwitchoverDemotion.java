@@ -136,10 +136,10 @@ final class SwitchoverDemotion {
         return others;
     }
 
-    /** The logging collector, and PostgreSQL 14's statistics collector, are in no view, write no WAL, and ignore SIGTERM. */
+    /** The logging collector (syslogger from PostgreSQL 19 on), and 14's statistics collector, are in no view, write no WAL, and ignore SIGTERM. */
     private static boolean isCollector(Processes.Stat process) {
         var title = ServerProcesses.title(process.pid());
-        return title.endsWith(": logger") || title.endsWith(": stats collector");
+        return title.endsWith(": logger") || title.endsWith(": syslogger") || title.endsWith(": stats collector");
     }
 
     private static boolean isParallelWorker(Processes.Stat process) {
