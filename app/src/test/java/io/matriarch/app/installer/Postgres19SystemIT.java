@@ -6,6 +6,7 @@ import io.matriarch.app.testing.TestHosts;
 import io.matriarch.core.testing.Eventually;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Timeout;
 /** PostgreSQL 19 from Debian experimental, on Debian unstable. Each test prints the builds that it runs. Needs root. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 final class Postgres19SystemIT {
+    private static final String NAME = "nineteen";
     private static final String SUBNET = "10.213.19";
     private static final String ALL_HOSTS = "%1$s.11,%1$s.12,%1$s.13".formatted(SUBNET);
     private static final String VARIABLES = PlatformLab.APPLICATION + """
@@ -86,7 +88,7 @@ final class Postgres19SystemIT {
     }
 
     private static PlatformLab boot() throws IOException {
-        return new PlatformLab(TestHosts.bootExperimental("nineteen", SUBNET, 11, 3), SUBNET);
+        return new PlatformLab(TestHosts.bootExperimental(NAME, SUBNET, 11, 3), SUBNET);
     }
 
     private static void build(PlatformLab hosts, String variables) throws IOException {
@@ -132,8 +134,10 @@ final class Postgres19SystemIT {
         lab.await(() -> lab.psql(ALL_HOSTS, 5433, "create table if not exists failed_over ()")
                         .exitCode()
                 == 0);
+        // Before the boot, which would wait for etcd.
+        lab.call(List.of("ip", "-netns", NAME + "-" + old, "link", "set", "eth0", "up"))
+                .orThrow();
         lab.hosts.start(old);
-        lab.run(old, "ip link set eth0 up");
         hosts.awaitStandbys();
 
         assertThat(hosts.primary()).isNotEqualTo(old);
