@@ -148,7 +148,8 @@ public final class ArchiveWatch {
                         : Optional.of(String.join("; ", problems)),
                 Optional.empty(),
                 Optional.of(unarchived == repositories.size()),
-                Optional.empty());
+                Optional.empty(),
+                first.flatMap(ArchiveReport::unsound));
     }
 
     private ArchiveComparison comparisonOf(BackrestRepository repository) {

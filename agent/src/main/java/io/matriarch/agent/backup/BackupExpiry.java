@@ -10,6 +10,8 @@ import io.matriarch.protocol.backup.Retention;
 import io.matriarch.protocol.backup.SystemArchive;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,6 +29,9 @@ public final class BackupExpiry {
     /** The orchestrator repeats a hold; this covers its restart. */
     private static final Duration HOLD = Duration.ofMinutes(30);
 
+    /** pgBackRest reads the clock a little later than the agent. */
+    private static final Duration UNTIL_EXPIRY = Duration.ofMinutes(10);
+
     /** Reads the repository again, because it can be taken over during a backup or a hold. */
     public interface OwnerCheck {
         boolean stillOwns() throws IOException;
@@ -42,9 +47,21 @@ public final class BackupExpiry {
         void record(BackrestRepository repository, Run expiry) throws IOException;
     }
 
-    private record Due(List<String> command, BackupSpec declared, OwnerCheck check) {}
+    private record Due(
+            List<String> command,
+            BackupSpec declared,
+            OwnerCheck check,
+            Retention retention,
+            List<Retention.Stored> backups) {
+
+        boolean keepsASoundStart(Instant now) {
+            return !retention.wouldRestOnDamaged(backups, now)
+                    && !retention.wouldRestOnDamaged(backups, now.plus(UNTIL_EXPIRY));
+        }
+    }
 
     private final Ticker ticker;
+    private final InstantSource clock;
     private final ReentrantLock lock;
     private final Recorder recorder;
     private final Map<BackrestRepository, Due> due = new ConcurrentHashMap<>();
@@ -54,9 +71,10 @@ public final class BackupExpiry {
     private volatile Optional<String> failure = Optional.empty();
 
     /** @param lock held during each backup and each expiry */
-    public BackupExpiry(Ticker ticker, ReentrantLock lock, Recorder recorder) {
+    public BackupExpiry(Ticker ticker, InstantSource clock, ReentrantLock lock, Recorder recorder) {
         this.recorder = recorder;
         this.ticker = ticker;
+        this.clock = clock;
         this.lock = lock;
         held = Deadline.in(Duration.ZERO, ticker);
     }
@@ -96,14 +114,15 @@ public final class BackupExpiry {
         }
     }
 
-    /** pgBackRest counts a damaged or offline full backup towards the retention, so a count is raised by those, and a time waits for a sound one. */
+    /** pgBackRest counts a damaged or offline full backup towards the retention, so a count is raised by those, and a time waits until the newest and the oldest that stay are sound. */
     public void allow(BackrestRepository repository, Stanza stanza, BackupSpec declared, OwnerCheck check) {
         var retention = Retention.of(BackrestOptions.repository(declared, repository.number()));
-        var full = stanza.backups().filter(BackupExpiry::isFull).toList();
+        var backups = stanza.backups()
+                .map(stored -> new Retention.Stored(
+                        stored.backup().label(), stored.backup().endedAt(), !stored.sound()))
+                .toList();
         var damaged = (long) stanza.unsoundFull();
-        if (!BackrestOptions.expires(declared)
-                || (retention.byDays() && !full.getLast().sound())
-                || followsAnotherSystem(stanza)) {
+        if (!BackrestOptions.expires(declared) || retention.awaitsSoundFull(backups) || followsAnotherSystem(stanza)) {
             return;
         }
         var raised = Math.min(Retention.UNLIMITED, retention.full() + damaged);
@@ -114,7 +133,9 @@ public final class BackupExpiry {
                                 ? List.of("expire")
                                 : List.of("--repo1-retention-full=" + raised, "expire"),
                         declared,
-                        check));
+                        check,
+                        retention,
+                        backups));
     }
 
     /** pgBackRest begins another archive for each upgrade and each rollback, and would count their backups like any others. */
@@ -154,7 +175,9 @@ public final class BackupExpiry {
             var repository = command.getKey();
             if (held.hasPassed()) {
                 try {
-                    if (command.getValue().check().stillOwns()) {
+                    // After a hold, other backups are past the limit than when the expiry was allowed.
+                    if (command.getValue().check().stillOwns()
+                            && command.getValue().keepsASoundStart(clock.instant())) {
                         recorder.record(
                                 repository,
                                 () -> repository.run(command.getValue().command()));

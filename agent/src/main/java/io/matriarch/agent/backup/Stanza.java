@@ -6,6 +6,7 @@ import io.matriarch.protocol.id.SystemIdentifier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -80,13 +81,12 @@ public record Stanza(
         var archive = current()
                 .filter(there ->
                         ours.filter(system -> !system.equals(there.system())).isEmpty());
+        var bySoundness = archive.map(Archive::backups).orElse(List.of()).stream()
+                .collect(Collectors.partitioningBy(
+                        StoredBackup::sound, Collectors.mapping(StoredBackup::backup, Collectors.toList())));
         return new ArchiveReport(
-                archive.map(Archive::backups).orElse(List.of()).stream()
-                        .filter(StoredBackup::sound)
-                        .map(StoredBackup::backup)
-                        .toList(),
-                archive.flatMap(Archive::newestWal),
-                problem);
+                        bySoundness.getOrDefault(true, List.of()), archive.flatMap(Archive::newestWal), problem)
+                .withUnsound(Optional.ofNullable(bySoundness.get(false)));
     }
 
     /** The last backup of the current system. */

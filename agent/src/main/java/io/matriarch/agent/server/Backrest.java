@@ -102,7 +102,7 @@ public final class Backrest implements Backups {
         mirror = new Mirror(new MirrorHost(
                 home, account, ticker, InstantSource.system(), repositories, ownership, stanzaLock, this::holdsExpiry));
         repositories.beforeReading(mirror::catchUp);
-        expiry = new BackupExpiry(ticker, stanzaLock, mirror::record);
+        expiry = new BackupExpiry(ticker, InstantSource.system(), stanzaLock, mirror::record);
         queue = new ArchiveQueue(home, new ServerFiles(account));
         watch = new ArchiveWatch(home, account, waiting, retries, ownership);
         integrity = new LocalIntegrity(
@@ -157,7 +157,8 @@ public final class Backrest implements Backups {
                             .or(() -> expiry.failure().filter(_ -> leads)),
                     Optional.empty(),
                     found.unarchived(),
-                    mirror.status());
+                    mirror.status(),
+                    found.unsound());
         } catch (IOException e) {
             return new ArchiveReport(List.of(), Optional.empty(), Optional.of(String.valueOf(e.getMessage())));
         }

@@ -13,10 +13,13 @@ import io.matriarch.protocol.member.TaskKind;
 import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.report.IntegrityReport;
 import io.matriarch.protocol.wal.Destruction;
+import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
-/** The plan of a backup, by the backups that the primary has reported: the sound ones of this system in its first repository. */
+/** The plan of a backup, by the backups that the primary has reported: those of this system in its first repository. */
 record BackupEffects(PlanDraft plan) {
 
     void backup(ClusterCommand.Backup command) {
@@ -43,9 +46,8 @@ record BackupEffects(PlanDraft plan) {
         var listed = node.report()
                 .flatMap(AgentReport::archive)
                 .filter(archive ->
-                        !archive.backups().isEmpty() || archive.trouble().isEmpty())
-                .map(ArchiveReport::backups);
-        var whyFull = listed.filter(List::isEmpty)
+                        !archive.backups().isEmpty() || archive.trouble().isEmpty());
+        var whyFull = listed.filter(archive -> archive.backups().isEmpty())
                 .map(_ -> "the repository has no full backup yet")
                 .or(() -> Optional.of("the newest backup has checksum errors")
                         .filter(_ -> followsDamagedBackup(node.storage().integrityOrNone())))
@@ -61,7 +63,7 @@ record BackupEffects(PlanDraft plan) {
                 .filter(BackrestOptions::expires)
                 .ifPresent(declared -> {
                     listed.ifPresentOrElse(
-                            backups -> expireListed(declared, type, backups),
+                            archive -> expireListed(declared, type, archive),
                             () -> expireUnlisted(declared, 1, type, primary + " has not reported its backups"));
                     if (declared.repositories() > 1) {
                         expireUnlisted(declared, 2, type, "only those of repository 1 are reported");
@@ -77,22 +79,42 @@ record BackupEffects(PlanDraft plan) {
                         .isPresent();
     }
 
-    private void expireListed(BackupSpec declared, BackupType type, List<ArchiveReport.Backup> backups) {
-        var stored = backups.stream()
-                .map(backup -> new Retention.Stored(backup.label(), backup.endedAt(), false))
+    private void expireListed(BackupSpec declared, BackupType type, ArchiveReport archive) {
+        var backups = archive.backups();
+        var unsound = archive.unsound().orElse(List.of());
+        var stored = Stream.concat(backups.stream(), unsound.stream())
+                .map(backup -> new Retention.Stored(backup.label(), backup.endedAt(), unsound.contains(backup)))
+                .sorted(Comparator.comparing(Retention.Stored::label))
                 .toList();
+        var now = plan.before.now();
         retention(declared, 1)
-                .destroysAfter(type, name(declared, 1), stored, plan.before.now())
+                .destroysAfter(
+                        type,
+                        name(declared, 1),
+                        stored,
+                        now,
+                        now.plus(longestDuration(type, backups).multipliedBy(declared.repositories())))
                 .forEach(plan::destroy);
         var fulls = backups.stream()
                         .filter(backup -> backup.type() == BackupType.FULL)
                         .count()
                 + (type == BackupType.FULL ? 1 : 0);
-        if (backups.size() == ArchiveReport.MOST_BACKUPS) {
+        if (Math.max(backups.size(), unsound.size()) == ArchiveReport.MOST_BACKUPS) {
             expireUnlisted(declared, 1, type, "only the newest %d are reported".formatted(ArchiveReport.MOST_BACKUPS));
         } else if (plan.state().former().isPresent() && fulls > Retention.FIRST_FULL_BACKUPS) {
             expireUnlisted(declared, 1, type, "those from before a major upgrade or a new initdb are not reported");
         }
+    }
+
+    /** Twice the longest of that type, because databases grow; without one, twice the longest of all. */
+    private static Duration longestDuration(BackupType type, List<ArchiveReport.Backup> backups) {
+        var hasType = backups.stream().anyMatch(backup -> backup.type() == type);
+        return backups.stream()
+                .filter(backup -> !hasType || backup.type() == type)
+                .map(backup -> Duration.between(backup.startedAt(), backup.endedAt()))
+                .max(Comparator.naturalOrder())
+                .orElse(Duration.ZERO)
+                .multipliedBy(2);
     }
 
     private void expireUnlisted(BackupSpec declared, int repository, BackupType type, String why) {
@@ -100,6 +122,13 @@ record BackupEffects(PlanDraft plan) {
             plan.destroy(
                     Destruction.Kind.BACKUP,
                     "any backup in %s that is then past the retention; %s",
+                    name(declared, repository),
+                    why);
+        }
+        if (retention(declared, repository).mayExpireWalAfter(type)) {
+            plan.destroy(
+                    Destruction.Kind.WAL,
+                    "any archived WAL in %s that is then past retention_archive; %s",
                     name(declared, repository),
                     why);
         }

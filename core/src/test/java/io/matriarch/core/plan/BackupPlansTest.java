@@ -28,6 +28,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** No event records what a backup expires, so its plan is compared with pgBackRest's rules here. */
 final class BackupPlansTest {
@@ -36,6 +38,8 @@ final class BackupPlansTest {
     private static final String ITS_INCREMENT = "20251201-010000F_20251202-010000I";
     private static final String SECOND = "20251208-010000F";
     private static final String ITS_DIFFERENCE = "20251208-010000F_20251209-010000D";
+    private static final String THIRD = "20251215-010000F";
+    private static final BackupSpec TWO_WEEKS_BY_TIME = new BackupSpec(Optional.empty(), 14, true);
     private static final List<String> TWO_WEEKS = List.of(FIRST, ITS_INCREMENT, SECOND, ITS_DIFFERENCE);
 
     private static ModelCluster declaring(BackupSpec backups) {
@@ -46,8 +50,12 @@ final class BackupPlansTest {
     }
 
     private static ModelCluster listing(ModelCluster cluster, List<String> labels) {
-        var archive = new ArchiveReport(
-                labels.stream().map(BackupPlansTest::backup).toList(), Optional.empty(), Optional.empty());
+        return listing(cluster, labels.stream().map(BackupPlansTest::backup).toList(), List.of());
+    }
+
+    private static ModelCluster listing(
+            ModelCluster cluster, List<ArchiveReport.Backup> sound, List<ArchiveReport.Backup> unsound) {
+        var archive = new ArchiveReport(sound, Optional.empty(), Optional.empty()).withUnsound(Optional.of(unsound));
         return cluster.reporting((_, report) -> report.withArchive(Optional.of(archive)))
                 .runFor(Duration.ofSeconds(2));
     }
@@ -102,7 +110,7 @@ final class BackupPlansTest {
 
     @Test
     void otherRetentionsExpireAfterOtherBackups() {
-        assertThat(destroys(new BackupSpec(Optional.empty(), 14, true), BackupType.INCR))
+        assertThat(destroys(TWO_WEEKS_BY_TIME, BackupType.INCR))
                 .singleElement()
                 .asString()
                 .startsWith("backup " + FIRST);
@@ -112,6 +120,61 @@ final class BackupPlansTest {
         assertThat(destroys(with("retention-archive", "1"), BackupType.FULL))
                 .anyMatch(what -> what.startsWith("archived WAL"));
         assertThat(destroys(with("retention-archive", "2"), BackupType.FULL)).hasSize(1);
+    }
+
+    @Test
+    void aDamagedFullBackupExpiresInItsTurn() {
+        var cluster =
+                listing(declaring(BackupSpec.LOCAL), List.of(backup(SECOND), backup(THIRD)), List.of(backup(FIRST)));
+
+        assertThat(destroys(cluster, BackupType.FULL)).containsExactly("backup %s in the repository".formatted(FIRST));
+    }
+
+    @Test
+    void byTimeASoundBackupStaysWhileADamagedOneWouldReplaceIt() {
+        var recent = backup("20251230-010000F");
+        var held = listing(declaring(TWO_WEEKS_BY_TIME), List.of(backup(FIRST), recent), List.of(backup(SECOND)));
+        var released = listing(held.copy(), List.of(backup(FIRST), backup(THIRD), recent), List.of(backup(SECOND)));
+
+        assertThat(destroys(held, BackupType.INCR)).isEmpty();
+        assertThat(destroys(released, BackupType.INCR))
+                .containsExactly(
+                        "backup %s in the repository".formatted(FIRST),
+                        "backup %s in the repository".formatted(SECOND));
+    }
+
+    @Test
+    void whatPassesTheLimitDuringTheBackupIsNamedToo() {
+        // This one passes the limit in an hour.
+        var next = backup("20251218-010000F");
+        var slow = next.withStartedAt(next.endedAt().minus(Duration.ofHours(2)));
+
+        assertThat(destroys(
+                        listing(declaring(TWO_WEEKS_BY_TIME), List.of(backup(FIRST), next), List.of()),
+                        BackupType.FULL))
+                .isEmpty();
+        assertThat(destroys(
+                        listing(declaring(TWO_WEEKS_BY_TIME), List.of(backup(FIRST), slow), List.of()),
+                        BackupType.FULL))
+                .containsExactly("backup %s in the repository".formatted(FIRST));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "incr, retention-archive, INCR, true",
+        "diff, retention-archive, INCR, false",
+        "diff, retention-archive, DIFF, true",
+        "diff, retention-diff, DIFF, true",
+        "full, retention-archive, DIFF, false"
+    })
+    void walExpiresAfterTheBackupsThatCountForIt(String counted, String option, BackupType type, boolean expires) {
+        var spec = BackupSpec.LOCAL.with(
+                BackupOptions.NONE.withRepository(Map.of("retention-archive-type", counted, option, "1")));
+
+        for (var cluster : List.of(listing(declaring(spec), TWO_WEEKS), declaring(spec))) {
+            assertThat(destroys(cluster, type).stream().anyMatch(what -> what.contains("archived WAL")))
+                    .isEqualTo(expires);
+        }
     }
 
     @Test

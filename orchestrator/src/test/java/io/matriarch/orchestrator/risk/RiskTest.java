@@ -319,6 +319,7 @@ class RiskTest {
                         Optional.empty(),
                         Optional.empty(),
                         Optional.of(true),
+                        Optional.empty(),
                         Optional.empty()));
         var ofCopy = RiskAssessment.of(view(scene, archives, Optional.empty()));
         assertThat(codes(ofCopy)).containsExactly("not-archived");
@@ -340,7 +341,8 @@ class RiskTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.of(new ArchiveReport.Mirror(
-                        ArchiveReport.Mirror.State.BEHIND, Optional.of(end), Optional.empty())));
+                        ArchiveReport.Mirror.State.BEHIND, Optional.of(end), Optional.empty())),
+                Optional.empty());
         var archives = new TreeMap<>(Map.of(Scene.instance(1), report, Scene.instance(2), report));
         var lost = new ClusterView.Row(
                 Scene.instance(2),

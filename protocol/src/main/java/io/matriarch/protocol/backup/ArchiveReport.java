@@ -10,7 +10,7 @@ import java.util.Optional;
 /**
  * A backup repository as an agent sees it.
  *
- * @param backups the newest, oldest first; at most {@link #MOST_BACKUPS}
+ * @param backups the newest sound ones, oldest first; at most {@link #MOST_BACKUPS}
  * @param archivedUpTo the newest WAL file in the archive, which limits any restore
  * @param trouble why backups or WAL archiving may be failing
  * @param goesOnFrom the first WAL file after a gap that cannot be filled; later commits can be restored only from a new
@@ -18,6 +18,7 @@ import java.util.Optional;
  * @param unarchived true if a primary owns none of its repositories, or has taken them over and archived no WAL yet;
  *     absent otherwise
  * @param mirror absent unless this host mirrors a repository
+ * @param unsound the damaged and unusable backups, limited like {@code backups}, which omits them; absent if there is none
  */
 @Withers
 public record ArchiveReport(
@@ -26,20 +27,26 @@ public record ArchiveReport(
         Optional<String> trouble,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> goesOnFrom,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> unarchived,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Mirror> mirror)
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Mirror> mirror,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<Backup>> unsound)
         implements ArchiveReportBuilder.With {
 
     /** Keeps the frequent reports small. */
     public static final int MOST_BACKUPS = 50;
 
     public ArchiveReport {
-        backups = List.copyOf(backups.subList(Math.max(0, backups.size() - MOST_BACKUPS), backups.size()));
+        backups = newest(backups);
+        unsound = unsound.filter(some -> !some.isEmpty()).map(ArchiveReport::newest);
         unarchived = unarchived.filter(Boolean::booleanValue);
     }
 
     /** For an archive without a gap. */
     public ArchiveReport(List<Backup> backups, Optional<String> archivedUpTo, Optional<String> trouble) {
-        this(backups, archivedUpTo, trouble, Optional.empty(), Optional.empty(), Optional.empty());
+        this(backups, archivedUpTo, trouble, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+    }
+
+    private static List<Backup> newest(List<Backup> all) {
+        return List.copyOf(all.subList(Math.max(0, all.size() - MOST_BACKUPS), all.size()));
     }
 
     /**

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * Which backups pgBackRest's {@code expire} deletes from one repository.
@@ -18,8 +19,9 @@ import java.util.function.UnaryOperator;
  * @param full a number of full backups, or of days
  * @param diff the number of differential backups; full ones count too
  * @param archive the number of backups whose later WAL is kept
+ * @param archiveType which backups count for that: those of this type, and the fuller ones
  */
-public record Retention(int full, boolean byDays, int diff, int archive) {
+public record Retention(int full, boolean byDays, int diff, int archive, BackupType archiveType) {
 
     /** The largest value that pgBackRest accepts. It stands for a retention that is not declared. */
     public static final int UNLIMITED = 9_999_999;
@@ -42,11 +44,18 @@ public record Retention(int full, boolean byDays, int diff, int archive) {
 
     /** @param options of a repository, by pgBackRest's names without a prefix */
     public static Retention of(Map<String, String> options) {
+        var archiveType = switch (options.getOrDefault("retention-archive-type", "full")) {
+            case "incr" -> BackupType.INCR;
+            case "diff" -> BackupType.DIFF;
+            default -> BackupType.FULL;
+        };
+        var followsDiff = archiveType == BackupType.DIFF && !options.containsKey("retention-archive");
         return new Retention(
                 number(options, "retention-full"),
                 "time".equals(options.get("retention-full-type")),
                 number(options, "retention-diff"),
-                number(options, "retention-archive"));
+                number(options, followsDiff ? "retention-diff" : "retention-archive"),
+                archiveType);
     }
 
     /** pgBackRest itself refuses a value that is no number. */
@@ -91,24 +100,80 @@ public record Retention(int full, boolean byDays, int diff, int archive) {
                 repository,
                 sorted,
                 label -> atOnce.contains(label) ? ", after the next backup" : ", after the next full backup"));
-        if (!sorted.isEmpty() && archive < before.map(Retention::archive).orElse(UNLIMITED)) {
+        if (!sorted.isEmpty()
+                && archive < UNLIMITED
+                && before.map(this::keepsLessWalThan).orElse(true)) {
             destroyed.add(expiredWal(repository));
         }
         return destroyed;
     }
 
-    /** What is deleted once a backup of that type has joined {@code backups}, the oldest of which is first. */
-    public List<Destruction> destroysAfter(BackupType type, String repository, List<Stored> backups, Instant now) {
+    private boolean keepsLessWalThan(Retention other) {
+        return archive < other.archive || !initials(other.archiveType).contains(initials(archiveType));
+    }
+
+    /** Of that type and the fuller ones. */
+    private static String initials(BackupType type) {
+        return switch (type) {
+            case FULL -> "F";
+            case DIFF -> "FD";
+            case INCR -> "FDI";
+        };
+    }
+
+    /**
+     * What is deleted once a backup of that type has joined {@code backups}, the oldest of which is first.
+     *
+     * @param latestEnd of that backup, which begins {@code now}; the expiry follows it
+     */
+    public List<Destruction> destroysAfter(
+            BackupType type, String repository, List<Stored> backups, Instant now, Instant latestEnd) {
         var isFull = type == BackupType.FULL;
-        var labels = expired(backups, isFull ? 1 : 0, type == BackupType.DIFF ? 1 : 0, now);
+        // What expires by time changes only when a backup passes the limit.
+        var passing = backups.stream()
+                .map(one -> one.endedAt().plus(Duration.ofDays(full)))
+                .filter(at -> byDays && at.isAfter(now) && at.isBefore(latestEnd));
+        var moments = Stream.concat(Stream.of(now, latestEnd), passing)
+                .filter(at -> (isFull || !awaitsSoundFull(backups)) && !wouldRestOnDamaged(backups, at))
+                .toList();
+        var labels = new TreeSet<String>();
+        moments.forEach(at -> labels.addAll(expired(backups, isFull ? 1 : 0, type == BackupType.DIFF ? 1 : 0, at)));
         var destroyed = new ArrayList<>(named(labels, repository, backups, _ -> ""));
-        var keptFull = backups.stream()
-                .filter(one -> one.is("F") && !labels.contains(one.label()))
+        var kept = backups.stream()
+                .filter(one -> one.is(initials(archiveType)))
+                .filter(one -> !labels.contains(one.label()) && !labels.contains(fullOf(one.label())))
                 .count();
-        if (isFull && keptFull >= archive) {
+        if (!moments.isEmpty() && mayExpireWalAfter(type) && kept >= archive) {
             destroyed.add(expiredWal(repository));
         }
         return destroyed;
+    }
+
+    /** Whether the retention is a time, and the newest full backup is damaged. Nothing expires then. */
+    public boolean awaitsSoundFull(List<Stored> backups) {
+        return byDays
+                && backups.reversed().stream()
+                        .filter(one -> one.is("F"))
+                        .limit(1)
+                        .anyMatch(Stored::damaged);
+    }
+
+    /**
+     * Whether an expiry by time would delete a sound full backup, and leave the first retained day to a damaged one. Nothing expires
+     * then.
+     */
+    public boolean wouldRestOnDamaged(List<Stored> backups, Instant at) {
+        var limit = at.minus(Duration.ofDays(full));
+        var tooOld = backups.stream()
+                .filter(one -> byDays && one.is("F") && one.endedAt().isBefore(limit))
+                .toList();
+        return tooOld.stream().anyMatch(one -> !one.damaged())
+                && tooOld.getLast().damaged();
+    }
+
+    /** Whether a backup of that type can expire WAL of the backups that stay. */
+    public boolean mayExpireWalAfter(BackupType type) {
+        return archive < UNLIMITED && initials(archiveType).contains(initials(type));
     }
 
     /** Whether a backup of that type can expire another in a repository that has kept to this retention. */

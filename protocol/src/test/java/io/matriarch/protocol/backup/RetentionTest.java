@@ -67,6 +67,15 @@ class RetentionTest {
     }
 
     @Test
+    void countingMoreTypesOfBackupsKeepsLessWal() {
+        var ofFull = Retention.of(Map.of("retention-archive", "2"));
+        var ofAll = Retention.of(Map.of("retention-archive", "2", "retention-archive-type", "incr"));
+
+        assertThat(change(ofFull, ofAll)).singleElement().asString().startsWith("archived WAL");
+        assertThat(change(ofAll, ofFull)).isEmpty();
+    }
+
+    @Test
     void theBackupOfATakeoverCounts() {
         assertThat(count(4).destroysAfterTakeover("repo1", BACKUPS, NOW))
                 .extracting(Destruction::what)
