@@ -119,7 +119,7 @@ public final class DeclaredParameters {
             withoutInherited(defaults).forEach(values::putIfAbsent);
         }
         values.putAll(new DefaultParameters(cluster).forced());
-        usual.putAll(Tuning.logging(values));
+        usual.putAll(Tuning.logging(cluster, values));
         return new Parameters(cluster.parameterDigest(), values, usual, least);
     }
 

@@ -2,6 +2,9 @@ package io.matriarch.agent.parameter;
 
 import io.matriarch.protocol.postgres.TuningSpec;
 import io.matriarch.protocol.postgres.TuningSpec.Kind;
+import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.DefaultParameters;
+import io.matriarch.protocol.spec.NamedSetting;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -45,10 +48,11 @@ final class Tuning {
      * What is logged beside {@code parameters}. A reload applies both. The message about a temporary file comes with its statement, whose text
      * can hold secrets, so it is written only where slow statements are logged too.
      */
-    static SortedMap<String, String> logging(Map<String, String> parameters) {
+    static SortedMap<String, String> logging(ClusterSettings settings, Map<String, String> parameters) {
         var values = new TreeMap<String, String>();
         values.put("log_autovacuum_min_duration", "1s");
-        if (!parameters.getOrDefault("log_min_duration_statement", "-1").strip().startsWith("-")) {
+        if (settings.value(NamedSetting.LOG_TEMP_FILES).orElse(false)
+                && DefaultParameters.logsSlowStatements(parameters)) {
             values.put("log_temp_files", "100MB");
         }
         return values;

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.protocol.postgres.TuningSpec;
 import io.matriarch.protocol.postgres.TuningSpec.Kind;
+import io.matriarch.protocol.spec.ClusterSettings;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -36,10 +38,16 @@ class TuningTest {
 
     @Test
     void temporaryFilesPutStatementsIntoTheLogOnlyWhereSlowOnesGoThere() {
-        assertThat(Tuning.logging(Map.of())).containsOnlyKeys("log_autovacuum_min_duration");
-        assertThat(Tuning.logging(Map.of("log_min_duration_statement", "-1")))
+        var applied = ClusterSettings.defaults().withNamed(new TreeMap<>(Map.of("pg_log_temp_files", "true")));
+
+        assertThat(Tuning.logging(ClusterSettings.defaults(), Map.of("log_min_duration_statement", "1s")))
+                .as("until the first apply after an upgrade")
                 .containsOnlyKeys("log_autovacuum_min_duration");
-        assertThat(Tuning.logging(Map.of("log_min_duration_statement", "1s"))).containsEntry("log_temp_files", "100MB");
+        assertThat(Tuning.logging(applied, Map.of())).containsOnlyKeys("log_autovacuum_min_duration");
+        assertThat(Tuning.logging(applied, Map.of("log_min_duration_statement", "-1")))
+                .containsOnlyKeys("log_autovacuum_min_duration");
+        assertThat(Tuning.logging(applied, Map.of("log_min_duration_statement", "1s")))
+                .containsEntry("log_temp_files", "100MB");
     }
 
     /** They have to start everywhere, and a standby with what its primary has. */

@@ -23,7 +23,7 @@ final class DefaultParametersSystemIT {
     @Test
     void theDefaultsLogTemporaryFilesWithoutBindParameters() throws IOException, SQLException {
         try (var herd = LocalServers.of(1)) {
-            var server = herd.declare(1, Map.of("pg_defaults", "matriarch"));
+            var server = herd.declare(1, Map.of("pg_defaults", "matriarch", "pg_log_temp_files", "true"));
             herd.bootstrap(1);
             try (var connection = server.superuser();
                     var statement = connection.prepareStatement(

@@ -6,6 +6,7 @@ import io.matriarch.orchestrator.variable.DeclaredCluster;
 import io.matriarch.protocol.member.InstanceState;
 import io.matriarch.protocol.sidecar.PoolerSpec;
 import io.matriarch.protocol.spec.ClusterSettings;
+import io.matriarch.protocol.spec.DefaultParameters;
 import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.state.ClusterState;
@@ -96,6 +97,17 @@ public final class ChangedDefaults {
                     settings -> Optional.of(
                                     "a standby that is 30 s behind gets no new connections of the replica service")
                             .filter(_ -> !settings.sidecars().services().isEmpty()),
+                    _ -> Optional.empty()),
+            new DefaultSetting(
+                    NamedSetting.LOG_TEMP_FILES,
+                    "true",
+                    "false",
+                    settings -> Optional.of(new DefaultParameters(settings).withDeclared())
+                            .filter(values -> DefaultParameters.logsSlowStatements(values)
+                                    && !values.containsKey("log_temp_files"))
+                            .map(
+                                    _ ->
+                                            "a statement that writes a temporary file of 100 MB is logged, also where a role or ALTER SYSTEM turns log_min_duration_statement off"),
                     _ -> Optional.empty()));
 
     public static final List<ChangedDefault> ALL = Stream.concat(

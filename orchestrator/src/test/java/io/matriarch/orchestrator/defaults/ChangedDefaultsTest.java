@@ -301,14 +301,24 @@ final class ChangedDefaultsTest {
     }
 
     @Test
+    void theLoggingOfTemporaryFilesWaitsForAnApply() {
+        var text = text("pg_parameters: { log_min_duration_statement: 1s }", REPLICA);
+        var before = ofAnEarlierRelease(text);
+
+        assertThat(ChangedDefaults.waiting(before)).anyMatch(line -> line.contains("`pg_log_temp_files: false` keeps"));
+        assertThat(plan(before, text)).anyMatch(step -> step.contains("take the default of pg_log_temp_files"));
+        assertThat(spec(text).settings().value(NamedSetting.LOG_TEMP_FILES)).contains(true);
+    }
+
+    @Test
     void anAdoptionTakesNoDefault() {
         var adopted = adopted(text(POOLS, REPLICA));
 
         assertThat(durability(adopted.settings())).isEqualTo(ASYNC);
         assertThat(ChangedDefaults.waiting(ApplyPlanTest.running(adopted)))
                 .as(
-                        "all but pgbouncer_queue_sessions, pg_subscription_sync and the four of backups, which have no effect without session pools, quorum mode and a repository")
-                .hasSize(ChangedDefaults.ALL.size() - 6);
+                        "all but pgbouncer_queue_sessions, pg_subscription_sync, pg_log_temp_files and the four of backups, which have no effect without session pools, quorum mode, logged statements and a repository")
+                .hasSize(ChangedDefaults.ALL.size() - 7);
         assertThat(ChangedDefaults.waiting(ApplyPlanTest.running(adopted(text("pg_rpo: 1MB", REPLICA)))))
                 .noneMatch(sentence -> sentence.contains("pg_rpo"));
     }

@@ -70,6 +70,8 @@ class InventorySettingsTest {
                                 "false",
                                 "pg_failover_delay",
                                 "3s",
+                                "pg_log_temp_files",
+                                "true",
                                 "pg_consumers_wait",
                                 "true",
                                 "pg_subscription_sync",

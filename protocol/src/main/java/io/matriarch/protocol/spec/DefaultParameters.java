@@ -136,6 +136,13 @@ public record DefaultParameters(ClusterSettings settings) {
         return values;
     }
 
+    public static boolean logsSlowStatements(Map<String, String> parameters) {
+        return !parameters
+                .getOrDefault("log_min_duration_statement", "-1")
+                .strip()
+                .startsWith("-");
+    }
+
     private Optional<String> changed(NamedSetting<String> key) {
         return settings.value(key).filter(value -> !value.equals(key.byDefault()));
     }

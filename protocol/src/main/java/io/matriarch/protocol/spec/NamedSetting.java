@@ -48,6 +48,10 @@ public record NamedSetting<T>(
             "pg_disk_full_read_only",
             "",
             "Whether a primary refuses writes while a disk is almost full; by default it does.");
+    public static final NamedSetting<Boolean> LOG_TEMP_FILES = declareFlag(
+            "pg_log_temp_files",
+            "",
+            "Where slow statements are logged, whether a temporary file of 100 MB is logged with its statement; by default it is.");
     public static final NamedSetting<Boolean> SLOT_SYNC = declareFlag(
             "pg_slot_sync",
             "true",
@@ -474,6 +478,7 @@ public record NamedSetting<T>(
                         SYNC_STRICT,
                         SYNC_NODE_COUNT,
                         DISK_FULL_READ_ONLY,
+                        LOG_TEMP_FILES,
                         MEMBER_NAMES,
                         HOST_NAMES,
                         REST_KEEPS_PASSWORD,
