@@ -100,7 +100,7 @@ final class DeadRows {
             var next = new TreeMap<Long, Reading>();
             var unread = 0;
             for (var database : databases) {
-                var fresh = mayEnter(server, database) ? visit(database, settings) : Optional.<Reading>empty();
+                var fresh = mayEnter(server, database.oid()) ? visit(database, settings) : Optional.<Reading>empty();
                 unread += fresh.isEmpty() ? 1 : 0;
                 fresh.or(() -> Optional.ofNullable(readings.get(database.oid())))
                         .ifPresent(reading -> next.put(database.oid(), reading));
@@ -112,15 +112,22 @@ final class DeadRows {
 
     /**
      * A login must not wait for a locked catalog, because no timeout would end it. Nor may it take the last connection that a client could have,
-     * or one of those reserved for superusers.
+     * or a reserved one. False if the server does not say.
      */
-    private static boolean mayEnter(Sql server, Database database) throws IOException {
+    static boolean mayEnter(Sql server, long oid) {
         var query = """
                 SELECT datname FROM pg_database WHERE oid = '%d' AND datname NOT IN (%s)
                 AND (datconnlimit = -1 OR pg_stat_get_db_numbackends(oid) + 1 < datconnlimit)
                 AND (SELECT sum(pg_stat_get_db_numbackends(oid)) + 1 FROM pg_database)
-                  < current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int""".formatted(database.oid(), CatalogGuard.WITH_LOCKED_CATALOG);
-        return !server.values(TIMEOUT, query).isEmpty();
+                  < current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int
+                    - coalesce(current_setting('reserved_connections', true)::int, 0)""".formatted(oid, CatalogGuard.WITH_LOCKED_CATALOG);
+        return server.ask(TIMEOUT, connection -> {
+                    // After a failure this is a new session.
+                    Sql.values(connection, LIMITS);
+                    return !Sql.values(connection, query).isEmpty();
+                })
+                .toOptional()
+                .orElse(false);
     }
 
     private Optional<Reading> visit(Database database, ServerSettings settings) {
