@@ -94,7 +94,7 @@ public final class ClusterDecider {
         var decision = new ClusterDecider(state, context.observed(), now, context.ids()).admit(request.command());
         return switch (request.options().noTerminate() ? Drain.withoutTermination(decision, now) : decision) {
             case Decision.Accepted(var operation, var events) ->
-                Guards.refusal(RULES, DecisionContext.preview(state, context.observed(), now), request, events)
+                Guards.refusal(DecisionContext.preview(state, context.observed(), now), request, events)
                         .map(ClusterDecider::refused)
                         .orElseGet(() -> new Decision.Accepted(operation, FirstWrite.superseding(state, events, now)));
             case Decision.Refused refused -> refused;

@@ -5,6 +5,7 @@ import io.matriarch.protocol.wal.Destruction;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.regex.Pattern;
 
 /**
  * A consequence to which an operator has to agree.
@@ -36,6 +37,16 @@ public record Harm(Kind kind, String subject, String sentence) {
 
     public static Harm destroying(String subject, Destruction destruction) {
         return new Harm(Kind.DESTROYS_DATA, subject, "destroys: " + destruction.what());
+    }
+
+    /** Whether it ends whatever is open on a member then. False for the end of one chosen session. */
+    boolean endsTransactionsOfAMember(ClusterName cluster) {
+        return kind == Kind.ENDS_TRANSACTIONS && subject.matches(Pattern.quote(cluster.value()) + "-\\d+");
+    }
+
+    /** False for {@code none}, and for any other word that {@link #id} cannot return. */
+    static boolean isId(String text) {
+        return text.matches("[0-9a-f]{8}");
     }
 
     /** Short, because a command for a whole fleet sends back thousands. */

@@ -45,14 +45,14 @@ public record Plan(
     }
 
     /**
-     * Refuses a plan with a harm whose id is not among {@code agreed}. Transactions begin while an operator reads the
-     * question, so they refuse only a plan to none of whose harms the caller has agreed.
+     * Refuses a plan with a harm whose id is not among {@code agreed}. Transactions begin and end while an operator reads
+     * the question, so they refuse only a caller who has agreed to no harm at all, in any cluster of the request.
      */
     public Optional<Refusal> beyond(List<String> agreed) {
-        var isConfirmed = harms.stream().anyMatch(harm -> agreed.contains(harm.id(cluster)));
+        var isConfirmed = agreed.stream().anyMatch(Harm::isId);
         var others = harms.stream()
                 .filter(harm -> !agreed.contains(harm.id(cluster)))
-                .filter(harm -> !isConfirmed || harm.kind() != Harm.Kind.ENDS_TRANSACTIONS)
+                .filter(harm -> !isConfirmed || !harm.endsTransactionsOfAMember(cluster))
                 .map(Harm::sentence)
                 .toList();
         return others.isEmpty() ? Optional.empty() : Optional.of(new Refusal.PlanChanged(others));

@@ -11,6 +11,7 @@ import io.matriarch.core.host.HostProgress;
 import io.matriarch.core.instance.RemovalOperation;
 import io.matriarch.core.instance.TaskOperation;
 import io.matriarch.core.journal.OutdatedJournalOperation;
+import io.matriarch.core.leadership.LeaderChangeOperation;
 import io.matriarch.core.leadership.PendingFailover;
 import io.matriarch.core.replication.CommitWait;
 import io.matriarch.core.rollout.RolloutOperation;
@@ -47,11 +48,27 @@ record EndedOperations(CommandDecider decider, PlanDraft plan, ClusterCommand co
                         Destruction.Kind.DATA_DIRECTORY, "branch %s, with all that was written to it", operation.id());
             }
             if (!isPurpose(operation) && (isEnded || endsLater(operation))) {
-                plan.harm(Harm.Kind.ENDS_OPERATION, operation.id(), sentence(operation, isEnded));
+                plan.harm(Harm.Kind.ENDS_OPERATION, subject(operation), sentence(operation, isEnded));
             } else if (operation instanceof UpgradeOperation && holdsUpRehearsal()) {
                 plan.warn("%s is refused if this command is still at work a minute after its rehearsal"
                         .formatted(operation.title()));
+            } else if (operation instanceof ScheduledOperation scheduled && !isEnded) {
+                restartOfSuccessor(scheduled.schedule().what());
             }
+        }
+    }
+
+    /** It was planned for a standby, where it stops no commits. */
+    private void restartOfSuccessor(Maintenance what) {
+        if (what instanceof Maintenance.Restart restart
+                && plan.replacesPrimary()
+                && plan.promoted().equals(Optional.of(restart.instance()))
+                && !plan.state().isStandby()) {
+            plan.harm(
+                    Harm.Kind.STOPS_COMMITS,
+                    restart.instance(),
+                    "%s becomes the primary, so nothing is written during its scheduled restart"
+                            .formatted(restart.instance()));
         }
     }
 
@@ -60,6 +77,13 @@ record EndedOperations(CommandDecider decider, PlanDraft plan, ClusterCommand co
         return operation instanceof PendingFailover
                 || operation instanceof CommitWait
                 || (operation instanceof HostOperation && operation.isIdle());
+    }
+
+    /** Failovers follow one another while no server starts, so consent to end one holds for the next. */
+    private static String subject(Operation operation) {
+        return operation instanceof LeaderChangeOperation
+                ? operation.kind()
+                : operation.id().value();
     }
 
     private static String sentence(Operation operation, boolean atOnce) {

@@ -4,10 +4,12 @@ import static io.matriarch.core.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.core.cluster.ClusterDecider;
+import io.matriarch.core.cluster.ModelCluster;
 import io.matriarch.core.cluster.PlannedDecision;
 import io.matriarch.core.plan.Guards;
 import io.matriarch.core.plan.Planner;
 import io.matriarch.core.testing.Scene;
+import io.matriarch.protocol.activity.SessionOrder;
 import io.matriarch.protocol.backup.BackupSpec;
 import io.matriarch.protocol.backup.BackupType;
 import io.matriarch.protocol.catalog.CatalogOrder;
@@ -23,14 +25,20 @@ import io.matriarch.protocol.host.HostJob;
 import io.matriarch.protocol.host.HostOrder;
 import io.matriarch.protocol.host.HostRequest;
 import io.matriarch.protocol.host.HostWork;
+import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.rollout.Maintenance;
+import io.matriarch.protocol.rollout.RestartScope;
 import io.matriarch.protocol.spec.CatalogObject;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
+import io.matriarch.protocol.upgrade.UpgradeConsent;
+import io.matriarch.protocol.upgrade.UpgradeRequest;
 import io.matriarch.protocol.wal.Destruction;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,6 +49,8 @@ import org.junit.jupiter.api.Test;
 final class PlansTest {
 
     private static final ClusterCommand REMOVE_THIRD = new ClusterCommand.RemoveInstance(instance(3), false);
+    private static final ClusterCommand ROLLING_RESTART =
+            new ClusterCommand.Maintain(new Maintenance.RollingRestart(RestartScope.ALL));
 
     private static PlannedDecision decide(Scene scene, CommandRequest request) {
         var planned =
@@ -73,8 +83,7 @@ final class PlansTest {
     }
 
     private static CommandRequest agreed(ClusterCommand command, Plan shown) {
-        var ids = shown.harms().stream().map(harm -> harm.id(shown.cluster())).toList();
-        return new CommandRequest(command, new CommandRequest.Options(false, false, false, Optional.of(ids)));
+        return new CommandRequest(command, new CommandRequest.Options(false, false, false, Optional.of(ids(shown))));
     }
 
     private static ClusterCommand host(int seq, Optional<HostJob> job, boolean force) {
@@ -163,6 +172,90 @@ final class PlansTest {
                 .contains("pid 7 (export)");
         assertThat(plan(busy, agreed(reinit, plan(Scene.aCluster(), reinit))).harms())
                 .hasSize(2);
+    }
+
+    private static Plan rollingRestartWithTransactionOn(int seq) {
+        var export = new ClientsReport(List.of("pid 7 (export)"), Optional.empty());
+        var cluster = ModelCluster.managed(false)
+                .reporting((_, report) -> report.instance().seq() == seq ? report.withClients(export) : report)
+                .runFor(Duration.ofSeconds(2));
+        return PlannedDecision.of(cluster.context(), CommandRequest.of(ROLLING_RESTART))
+                .plan()
+                .orElseThrow();
+    }
+
+    private static List<String> ids(Plan plan) {
+        return plan.harms().stream().map(harm -> harm.id(plan.cluster())).toList();
+    }
+
+    @Test
+    void aConfirmedCommandRunsAlthoughTheTransactionIsOnAnotherMemberNow() {
+        var moved = rollingRestartWithTransactionOn(3);
+
+        assertThat(moved.harms()).extracting(Harm::subject).containsExactly("pg-test-3");
+        assertThat(moved.beyond(ids(rollingRestartWithTransactionOn(2)))).isEmpty();
+        for (var nothing : List.of("none", "", "yes")) {
+            assertThat(moved.beyond(List.of(nothing))).isPresent();
+        }
+    }
+
+    @Test
+    void consentForAnotherClusterCoversNewTransactionsAndNoLossOfData() {
+        var reinit = plan(exporting(Scene.aCluster(), 3), new ClusterCommand.Reinit(instance(3)));
+        var elsewhere = ids(reinit.withCluster(new ClusterName("pg-other")));
+
+        assertThat(rollingRestartWithTransactionOn(3).beyond(elsewhere)).isEmpty();
+        assertThat(reinit.beyond(elsewhere).orElseThrow().sentence())
+                .contains("the data directory of pg-test-3")
+                .doesNotContain("pid 7");
+    }
+
+    @Test
+    void consentToEndOneSessionCoversNoOther() {
+        var shown = plan(Scene.aCluster(), terminate(7));
+
+        assertThat(shown.beyond(ids(shown))).isEmpty();
+        assertThat(plan(Scene.aCluster(), terminate(8)).beyond(ids(shown))).isPresent();
+    }
+
+    private static ClusterCommand terminate(int pid) {
+        var order = new SessionOrder(
+                SessionOrder.Action.TERMINATE,
+                pid,
+                Instant.EPOCH,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
+        return new ClusterCommand.EndSession(instance(1), order, false);
+    }
+
+    private static ModelCluster failingOverAfterAnUpgrade(Duration wait) {
+        var cluster = ModelCluster.managed(false)
+                .commanded(new ClusterCommand.UpgradeMajor(
+                        new UpgradeRequest.Start(18, Optional.empty(), false, false, false, UpgradeConsent.NONE)))
+                .runFor(wait)
+                .lose(1);
+        assertThat(cluster.runUntil(
+                        Duration.ofMinutes(2), () -> cluster.state().change().isPresent()))
+                .isTrue();
+        return cluster;
+    }
+
+    @Test
+    void consentToEndOneFailoverHoldsForTheNext() {
+        var rollback = new ClusterCommand.UpgradeMajor(new UpgradeRequest.Rollback());
+        var first = failingOverAfterAnUpgrade(Duration.ofMinutes(2));
+        var next = failingOverAfterAnUpgrade(Duration.ofMinutes(3));
+        var shown = PlannedDecision.of(first.context(), CommandRequest.of(rollback))
+                .plan()
+                .orElseThrow();
+
+        assertThat(next.state().change().orElseThrow().operation())
+                .isNotEqualTo(first.state().change().orElseThrow().operation());
+        assertThat(shown.harms()).extracting(Harm::kind).contains(Harm.Kind.ENDS_OPERATION);
+        assertThat(next.send(rollback, agreed(rollback, shown).options())).isInstanceOf(Decision.Accepted.class);
     }
 
     @Test
@@ -310,7 +403,6 @@ final class PlansTest {
             var instances = Scene.declaration().instances();
 
             assertThat(Guards.refusal(
-                                    ClusterDecider.RULES,
                                     before,
                                     CommandRequest.of(new ClusterCommand.Apply(
                                             new ClusterSpec(Scene.CLUSTER, guarded, instances))),
@@ -318,11 +410,7 @@ final class PlansTest {
                             .isPresent())
                     .as(kind.name())
                     .isEqualTo(kind == CatalogObject.Kind.DATABASE || kind == CatalogObject.Kind.SCHEMA);
-            assertThat(Guards.refusal(
-                            ClusterDecider.RULES,
-                            before,
-                            CommandRequest.of(new ClusterCommand.Apply(Scene.declaration())),
-                            events))
+            assertThat(Guards.refusal(before, CommandRequest.of(new ClusterCommand.Apply(Scene.declaration())), events))
                     .isEmpty();
         }
     }

@@ -2,17 +2,20 @@ package io.matriarch.core.plan;
 
 import io.matriarch.core.cluster.ModelCluster;
 import io.matriarch.core.cluster.RunningOperations;
+import io.matriarch.core.decision.Admission;
 import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.decision.Operation;
 import io.matriarch.core.host.FleetHost;
 import io.matriarch.core.leadership.PendingFailover;
 import io.matriarch.core.replication.CommitWait;
 import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.event.ActivityEvents.SessionEndOrdered;
 import io.matriarch.protocol.event.ClusterEvent;
 import io.matriarch.protocol.event.FailoverEvents.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
 import io.matriarch.protocol.event.HandoverEvents.HandoverEnded;
 import io.matriarch.protocol.event.HostEvents.HostWorkChanged;
+import io.matriarch.protocol.event.InstanceEvents.InstanceRemoved;
 import io.matriarch.protocol.event.JobEvents.JobEnded;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterRemovalStarted;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterRemoved;
@@ -31,13 +34,16 @@ import io.matriarch.protocol.host.HostWork;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.member.Membership;
 import io.matriarch.protocol.member.TaskKind;
 import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.site.SiteRole;
 import io.matriarch.protocol.upgrade.UpgradePhase;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * What the journal says of the minutes after one moment. It reads events only, and shares no code with the plans.
@@ -49,7 +55,7 @@ record Aftermath(DecisionContext start, List<ClusterEvent> events, ModelCluster 
 
     private static final int ROUNDS = 90;
 
-    /** Lets a copy of {@code moment} run after {@code first}. A queued host gets its turn at once. */
+    /** Lets a copy of {@code moment} run after {@code first}. A queued host gets its turn at once, and each step of its job succeeds. */
     static Aftermath of(ModelCluster moment, Consumer<ModelCluster> first) {
         var cluster = moment.copy();
         first.accept(cluster);
@@ -57,7 +63,10 @@ record Aftermath(DecisionContext start, List<ClusterEvent> events, ModelCluster 
             cluster.round(() -> {});
             for (var member : cluster.state().instances().values()) {
                 var host = new FleetHost(cluster.state(), member);
-                if (host.phase() == HostWork.Phase.QUEUED) {
+                var isInJob = host.isBusy()
+                        && host.work().flatMap(work -> work.order().job()).isPresent()
+                        && host.phase().isWithin(HostWork.Phase.DRAINED, HostWork.Phase.REBOOTING);
+                if (host.phase() == HostWork.Phase.QUEUED || isInJob) {
                     cluster.send(new ClusterCommand.Host(member.id(), host.advance(), false));
                 }
             }
@@ -166,6 +175,82 @@ record Aftermath(DecisionContext start, List<ClusterEvent> events, ModelCluster 
             case ClusterRemovalStarted e -> e.deleteData();
             default -> false;
         }));
+    }
+
+    /** The members that were restarted while they were the primary. */
+    List<InstanceId> restartedAsPrimary() {
+        var restarted = new ArrayList<InstanceId>();
+        var state = start.state();
+        for (var event : events) {
+            if (event instanceof InstanceTaskStarted e && e.kind() == TaskKind.RESTART && state.isLedBy(e.instance())) {
+                restarted.add(e.instance());
+            }
+            state = state.evolve(event);
+        }
+        return restarted;
+    }
+
+    boolean endedASession() {
+        return events.stream().anyMatch(SessionEndOrdered.class::isInstance);
+    }
+
+    boolean leavesCommitsWaiting() {
+        return !end.acknowledgesCommits()
+                && RunningOperations.in(end.context()).stream().anyMatch(CommitWait.class::isInstance);
+    }
+
+    /** The stop for an upgrade that was under way belongs to that upgrade's plan. */
+    boolean stoppedCluster() {
+        return events.stream().anyMatch(event -> switch (event) {
+            case ClusterRemovalStarted _ -> true;
+            case MajorUpgradeAdvanced e ->
+                e.phase() == UpgradePhase.STOPPING
+                        && start.state().majorUpgrade().isEmpty();
+            default -> false;
+        });
+    }
+
+    List<InstanceId> rebooted() {
+        return start.members(id -> events.stream()
+                .anyMatch(event -> event instanceof HostWorkChanged e
+                        && e.instance().equals(id)
+                        && e.work().phase() == HostWork.Phase.REBOOTING));
+    }
+
+    /** The primary's slots that its successor lacked, or all of them after a restore. */
+    List<String> lostSlots() {
+        var isRestored = events.stream()
+                .anyMatch(event ->
+                        event instanceof FailoverStarted e && e.restored().isPresent());
+        return start.state().leader().stream()
+                .flatMap(leader -> slotsAtStart(leader.instance()))
+                .filter(name -> isRestored
+                        || successor()
+                                .filter(id -> slotsAtStart(id).noneMatch(name::equals))
+                                .isPresent())
+                .toList();
+    }
+
+    private Stream<String> slotsAtStart(InstanceId id) {
+        return start.observed().node(id).postgres().stream().flatMap(server -> server.userSlots().ready().stream());
+    }
+
+    /** The members that have left a cluster that goes on. Each has a repository on its own disks. */
+    List<InstanceId> departed() {
+        return start.members(id -> start.state().instance(id).orElseThrow().membership() == Membership.JOINED
+                && events.stream().noneMatch(ClusterRemovalStarted.class::isInstance)
+                && events.stream()
+                        .anyMatch(event -> event instanceof InstanceRemoved e
+                                && e.instance().equals(id)));
+    }
+
+    /** The branches that were open at the start, and have ended. */
+    List<OperationId> closedBranches() {
+        return RunningOperations.in(start).stream()
+                .filter(one -> one.stage() == Admission.Stage.BRANCH)
+                .map(Operation::id)
+                .filter(id -> !running().contains(id))
+                .toList();
     }
 
     boolean mayHaveLostCommits() {

@@ -10,16 +10,21 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.id.Timeline;
+import io.matriarch.protocol.job.JobResult;
+import io.matriarch.protocol.job.JobStatus;
+import io.matriarch.protocol.job.SideJob;
 import io.matriarch.protocol.leadership.StandbyName;
 import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.report.IntegrityReport;
 import io.matriarch.protocol.report.PostgresReport;
+import io.matriarch.protocol.report.SlotReport;
 import io.matriarch.protocol.report.StorageReport;
 import io.matriarch.protocol.site.PeerServer;
 import io.matriarch.protocol.site.SiteRecord;
 import io.matriarch.protocol.site.SiteReport;
 import io.matriarch.protocol.site.SiteRole;
 import io.matriarch.protocol.state.SitePair;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -71,9 +76,32 @@ final class BusyHosts {
 
     /** Work on a host waits for its survey. */
     static AgentReport surveyed(AgentReport report) {
+        return surveyed(report, List.of());
+    }
+
+    private static AgentReport surveyed(AgentReport report, List<JobStatus> jobs) {
         var integrity = new IntegrityReport(
-                Optional.empty(), Optional.empty(), List.of(), List.of(), Optional.of(Software.NONE), Optional.empty());
+                Optional.empty(), Optional.empty(), jobs, List.of(), Optional.of(Software.NONE), Optional.empty());
         return report.withStorage(Optional.of(StorageReport.NONE.with(integrity)));
+    }
+
+    /** The first member has a slot that no standby has copied. */
+    static AgentReport withUnreadySlot(AgentReport report) {
+        return report.postgres()
+                .parameters()
+                .filter(_ -> report.instance().seq() == 1 && report.postgres().isWritable())
+                .map(parameters -> report.with(report.postgres().with(parameters.with(SlotReport.of(List.of("feed"))))))
+                .orElse(report);
+    }
+
+    /** Every branch accepts connections at once. */
+    static AgentReport withOpenBranches(DecisionContext context, AgentReport report) {
+        var opened = new JobResult(Duration.ZERO, Optional.empty(), List.of(), Optional.empty(), Optional.of(15_432));
+        var jobs = context.state().instance(report.instance()).orElseThrow().integrityOrNone().jobs().stream()
+                .filter(running -> running.job().work() instanceof SideJob.Branch)
+                .map(running -> new JobStatus(running.job().id(), "open", Optional.empty(), Optional.of(opened)))
+                .toList();
+        return surveyed(report, jobs);
     }
 
     static AgentReport withPendingRestart(DecisionContext context, AgentReport report) {

@@ -12,6 +12,7 @@ import io.matriarch.core.decision.Harm;
 import io.matriarch.core.decision.Operation;
 import io.matriarch.core.decision.Plan;
 import io.matriarch.core.instance.TaskOperation;
+import io.matriarch.core.leadership.LeaderChangeOperation;
 import io.matriarch.core.leadership.ModelHost;
 import io.matriarch.core.replication.NeededStandbys;
 import io.matriarch.protocol.activity.SessionOrder;
@@ -20,6 +21,8 @@ import io.matriarch.protocol.backup.RecoveryTarget;
 import io.matriarch.protocol.backup.RestoreSpec;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.CommandRequest;
+import io.matriarch.protocol.command.Refusal;
+import io.matriarch.protocol.host.HostJob;
 import io.matriarch.protocol.host.HostOrder;
 import io.matriarch.protocol.host.HostRequest;
 import io.matriarch.protocol.id.InstanceId;
@@ -46,9 +49,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -74,6 +79,11 @@ final class PlansMatchEventsTest {
     private static final ClusterCommand DRILL =
             new ClusterCommand.StartJob(new SideJob.Drill(false, 1, List.of()), Optional.of(instance(2)), false);
     private static final ClusterCommand DEMOTE = new ClusterCommand.Site(new SiteRequest.Demote(false, false), false);
+    private static final ClusterCommand BRANCH = new ClusterCommand.StartJob(
+            new SideJob.Branch(Optional.empty(), Duration.ofHours(4), Optional.empty()),
+            Optional.of(instance(3)),
+            false);
+    private static final String GUARDED = "guarded, with a branch";
     private static final OperationId DRAIN = new OperationId("drain");
 
     /** The third member has the higher priority, so the ranking's choice is not the first by name. */
@@ -111,6 +121,11 @@ final class PlansMatchEventsTest {
         return host(seq, new HostRequest.Queue(new HostOrder(operation, Optional.empty(), Optional.empty(), false)));
     }
 
+    private static ClusterCommand reboot(int seq) {
+        var job = Optional.of(new HostJob(false, true));
+        return host(seq, new HostRequest.Queue(new HostOrder(new OperationId("reboot"), job, Optional.empty(), false)));
+    }
+
     private static ClusterCommand replace(int seq) {
         return host(seq, new HostRequest.Replace(instance(4), new NodeAddress("10.10.10.14")));
     }
@@ -130,6 +145,7 @@ final class PlansMatchEventsTest {
                 new ClusterCommand.RemoveInstance(instance(2), true),
                 new ClusterCommand.RemoveInstance(instance(3), false),
                 new ClusterCommand.RemoveCluster(true),
+                new ClusterCommand.RemoveCluster(false),
                 new ClusterCommand.Adopt(declaration(quorum), true),
                 new ClusterCommand.Release(true),
                 SWITCHOVER,
@@ -164,6 +180,8 @@ final class PlansMatchEventsTest {
                         false),
                 drain(1, new OperationId("another")),
                 drain(2, new OperationId("another")),
+                reboot(1),
+                reboot(2),
                 replace(1),
                 replace(2),
                 host(2, new HostRequest.Undrain()),
@@ -233,6 +251,21 @@ final class PlansMatchEventsTest {
         moments.put(
                 "lost primary",
                 idle.copy().commanded(new ClusterCommand.Pause()).lose(1).runFor(Duration.ofSeconds(40)));
+        var withSlot = idle.copy()
+                .reporting((_, report) -> BusyHosts.withUnreadySlot(report))
+                .runFor(Duration.ofSeconds(4));
+        moments.put("unready slot", withSlot);
+        moments.put(
+                "lost primary with an unready slot",
+                withSlot.copy().commanded(new ClusterCommand.Pause()).lose(1).runFor(Duration.ofSeconds(40)));
+        moments.put(
+                GUARDED,
+                idle.copy()
+                        .reporting(BusyHosts::withOpenBranches)
+                        .commanded(apply(quorum, settings -> settings.withSafeguard(Optional.of(true))))
+                        .runFor(Duration.ofSeconds(10))
+                        .commanded(BRANCH)
+                        .runFor(Duration.ofSeconds(4)));
         var paired = idle.copy()
                 .reporting(BusyHosts::withStandbySite)
                 .commanded(apply(
@@ -280,6 +313,24 @@ final class PlansMatchEventsTest {
                 .allMatch(accepted::contains);
     }
 
+    @Test
+    void theSafeguardLetsARemovalThatKeepsItsDataEndABranch() {
+        var guarded = Objects.requireNonNull(moments(false).get(GUARDED));
+
+        for (var keeping : List.of(
+                new ClusterCommand.RemoveInstance(instance(3), false), new ClusterCommand.RemoveCluster(false))) {
+            assertThat(plan(guarded, keeping).stream().flatMap(plan -> plan.destroys().stream()))
+                    .as(keeping.toString())
+                    .anyMatch(one -> one.what().startsWith("branch "));
+        }
+        for (var deleting :
+                List.of(new ClusterCommand.RemoveInstance(instance(3), true), new ClusterCommand.RemoveCluster(true))) {
+            assertThat(guarded.send(deleting))
+                    .isEqualTo(new Decision.Refused(
+                            new Refusal.Guarded(guarded.state().name())));
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aPlanNamesWhatItsCommandDoes(boolean quorum) {
@@ -309,15 +360,15 @@ final class PlansMatchEventsTest {
                                     .map("terminates a transaction on %s"::formatted),
                             caused(Aftermath::cutShort)
                                     .filter(id ->
-                                            !subjects(Harm.Kind.ENDS_OPERATION).contains(id.value()) && !isAimedAt(id))
+                                            !subjects(Harm.Kind.ENDS_OPERATION).contains(subject(id)) && !isAimedAt(id))
                                     .map(id -> operation(id).title())
                                     .filter(title -> plan.warnings().stream()
                                             .noneMatch(warning -> warning.startsWith(title + " is refused if")))
                                     .map("ends %s"::formatted),
-                            caused(Aftermath::emptied)
-                                    .filter(id -> destroyed(Destruction.Kind.DATA_DIRECTORY)
-                                            .noneMatch(what -> what.contains(id.value())))
-                                    .map("destroys the data directory of %s"::formatted),
+                            undestroyed(
+                                    Aftermath::emptied,
+                                    Destruction.Kind.DATA_DIRECTORY,
+                                    "destroys the data directory of %s"),
                             Stream.of("may lose commits")
                                     .filter(_ -> with.mayHaveLostCommits()
                                             && !without.mayHaveLostCommits()
@@ -326,8 +377,26 @@ final class PlansMatchEventsTest {
                                                     .isEmpty()),
                             with.successor().filter(id -> without.successor().isEmpty() && !promotes(id)).stream()
                                     .map(id -> "promotes %s, and plans %s".formatted(id, plan.steps())),
-                            subjects(Harm.Kind.ENDS_OPERATION).stream()
-                                    .map(OperationId::new)
+                            caused(Aftermath::restartedAsPrimary)
+                                    .filter(id ->
+                                            !subjects(Harm.Kind.STOPS_COMMITS).contains(id.value()))
+                                    .map("stops the commits of %s"::formatted),
+                            unnamed(Aftermath::leavesCommitsWaiting, Harm.Kind.STOPS_COMMITS, "leaves commits waiting"),
+                            unnamed(Aftermath::stoppedCluster, Harm.Kind.STOPS_CLUSTER, "stops the cluster"),
+                            caused(Aftermath::rebooted)
+                                    .filter(id ->
+                                            !subjects(Harm.Kind.REBOOTS_HOST).contains(id.value()))
+                                    .map("reboots the host of %s"::formatted),
+                            undestroyed(Aftermath::lostSlots, Destruction.Kind.SLOT, "loses the slot %s"),
+                            undestroyed(Aftermath::departed, Destruction.Kind.BACKUP, "loses the backups of %s"),
+                            undestroyed(
+                                    Aftermath::closedBranches,
+                                    Destruction.Kind.DATA_DIRECTORY,
+                                    "deletes the branch %s"),
+                            RunningOperations.in(with.start()).stream()
+                                    .map(Operation::id)
+                                    .filter(id ->
+                                            subjects(Harm.Kind.ENDS_OPERATION).contains(subject(id)))
                                     .filter(id ->
                                             hasRunToItsEnd() && !with.cutShort().contains(id))
                                     .map(id -> "spares " + operation(id).title()))
@@ -337,16 +406,44 @@ final class PlansMatchEventsTest {
         /** In an idle cluster nothing keeps a command from doing all that it has planned. */
         Stream<String> inventions() {
             var leader = with.end().state().leader().map(Leadership::instance);
-            return Stream.concat(
-                    subjects(Harm.Kind.ENDS_TRANSACTIONS).stream()
-                            .filter(id -> with.interrupted().stream()
-                                    .map(InstanceId::value)
-                                    .noneMatch(id::equals))
-                            .map("spares the transaction on %s"::formatted),
-                    primaryAfterwards()
-                            .filter(id -> !leader.map(InstanceId::value).equals(Optional.of(id)))
-                            .stream()
-                            .map("does not leave %s as primary"::formatted));
+            return Stream.of(
+                            subjects(Harm.Kind.STOPS_CLUSTER).stream()
+                                    .filter(_ -> !with.stoppedCluster())
+                                    .map("does not stop %s"::formatted),
+                            subjects(Harm.Kind.REBOOTS_HOST).stream()
+                                    .filter(id -> with.rebooted().stream()
+                                            .map(InstanceId::value)
+                                            .noneMatch(id::equals))
+                                    .map("does not reboot the host of %s"::formatted),
+                            subjects(Harm.Kind.ENDS_TRANSACTIONS).stream()
+                                    .filter(id -> with.interrupted().stream()
+                                            .map(InstanceId::value)
+                                            .noneMatch(id::equals))
+                                    .filter(subject -> !(with.endedASession() && subject.equals(command.toString())))
+                                    .map("spares the transaction on %s"::formatted),
+                            primaryAfterwards()
+                                    .filter(id -> !leader.map(InstanceId::value).equals(Optional.of(id)))
+                                    .stream()
+                                    .map("does not leave %s as primary"::formatted))
+                    .flatMap(lines -> lines);
+        }
+
+        private Stream<String> unnamed(Predicate<Aftermath> effect, Harm.Kind kind, String difference) {
+            return Stream.of(difference)
+                    .filter(_ -> effect.test(with)
+                            && !effect.test(without)
+                            && subjects(kind).isEmpty());
+        }
+
+        private <T> Stream<String> undestroyed(
+                Function<Aftermath, List<T>> losses, Destruction.Kind kind, String difference) {
+            return caused(losses)
+                    .filter(lost -> destroyed(kind).noneMatch(what -> what.contains(lost.toString())))
+                    .map(lost -> difference.formatted(lost));
+        }
+
+        private String subject(OperationId id) {
+            return operation(id) instanceof LeaderChangeOperation change ? change.kind() : id.value();
         }
 
         private boolean hasRunToItsEnd() {
