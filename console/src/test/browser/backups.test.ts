@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { Backup } from "../../main/web/api/types.ts";
-import { CLUSTER, declare, events, settle, until } from "./cluster.ts";
+import { CLUSTER, declare, settle, until } from "./cluster.ts";
 import { api } from "./demo.ts";
 import { button, card, confirm, inspect, open, page, type Steps, watchCompletion } from "./page.ts";
 
@@ -16,10 +16,9 @@ export const steps: Steps = {
   },
 
   async "a backup is completed when the page lists it"() {
-    const rollouts = async () => (await events("rollout-completed")).length;
-    const before = await rollouts();
     await declare({ pgbackrest_enabled: "true", pgbackrest_method: "local" });
-    await until("the restart that turns archiving on", async () => (await rollouts()) > before);
+    // Matriarch takes the first backup itself. Two are kept, so the second expires none and needs no typed name.
+    await until("the first backup", async () => (await api<Backup[]>(`${CLUSTER}/backups`)).length > 0);
     await settle();
     const known = (await api<Backup[]>(`${CLUSTER}/backups`)).map(({ label }) => label);
     await open();
