@@ -76,9 +76,7 @@ def measure_crowded(hosts: Hosts, sessions: int, samples: int) -> dict[str, floa
             raise LabError("the clients could not connect")
         medians = measure(hosts, samples)
         primary = json.loads(hosts.cluster("cli", "activity", "pg-test", "--output", "json").stdout)["members"][0]
-    traced = sum(
-        one["origin"].get("client", "").startswith(f"{hosts.net}.3:") for one in primary["server"]["sessions"]
-    )
+    traced = sum(one["origin"].get("client", "").startswith(f"{hosts.net}.3:") for one in primary["server"]["sessions"])
     if traced != sessions:
         raise LabError(f"only {traced} of {sessions} sessions show their client")
     return medians

@@ -1,5 +1,6 @@
 package io.matriarch.app.cli.activity;
 
+import java.io.Console;
 import io.matriarch.app.cli.client.Paths;
 import io.matriarch.app.cli.client.PlannedCommand;
 import io.matriarch.app.cli.client.Query;
@@ -178,8 +179,7 @@ public final class ActivityCommand extends PlannedCommand {
     }
 
     private static boolean isTerminal() {
-        var console = System.console();
-        return console != null && console.isTerminal();
+        return Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
     }
 
     private int end(ServerClient server, int pid, SessionOrder.Action action) {
