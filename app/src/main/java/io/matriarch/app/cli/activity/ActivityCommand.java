@@ -1,6 +1,5 @@
 package io.matriarch.app.cli.activity;
 
-import java.io.Console;
 import io.matriarch.app.cli.client.Paths;
 import io.matriarch.app.cli.client.PlannedCommand;
 import io.matriarch.app.cli.client.Query;
@@ -16,6 +15,7 @@ import io.matriarch.orchestrator.wire.AnswerBody;
 import io.matriarch.protocol.activity.SessionOrder;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.id.InstanceId;
+import java.io.Console;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
