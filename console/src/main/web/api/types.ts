@@ -2040,7 +2040,6 @@ export interface Session {
   peer?: string;
   /** Where its client is. */
   origin: SessionOrigin;
-  active: boolean;
 }
 
 /** Where a session's client is. */
@@ -2278,7 +2277,7 @@ export interface TableState {
   name: string;
   /** An estimate. */
   liveRows: number;
-  /** An estimate. */
+  /** An estimate; 0 for a catalog with fewer than 1,000. */
   deadRows: number;
   /** Of its oldest unfrozen transaction ID, with its TOAST table; writes stop shortly before 2,147,483,647. */
   xidAge: number;

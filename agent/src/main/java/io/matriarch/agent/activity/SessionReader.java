@@ -22,9 +22,9 @@ public record SessionReader(InspectedServer server) {
     private static final String DATABASE = "(SELECT datname FROM pg_database WHERE oid = datid)";
 
     /** Whether a row of pg_stat_activity is one that an operator may end. */
-    static final String IS_USERS =
-            "(backend_type = '%s' OR backend_type IN ('client backend', 'parallel worker') AND %s)"
-                    .formatted(Session.AUTOVACUUM, OpenTransaction.OF_CLIENT);
+    static final String IS_USERS = """
+            (backend_type = '%s' OR backend_type IN ('client backend', 'parallel worker') AND %s
+                AND (application_name <> 'matriarch' OR usesysid NOT IN (SELECT oid FROM pg_authid WHERE rolreplication)))""".formatted(Session.AUTOVACUUM, OpenTransaction.OF_CLIENT);
 
     /** The statements of Matriarch's own sessions can hold password verifiers. */
     private static final String SESSIONS = """
@@ -51,7 +51,7 @@ public record SessionReader(InspectedServer server) {
                 count(*) FILTER (WHERE backend_type = 'client backend' AND pid <> pg_backend_pid()) AS connections
             FROM pg_stat_get_activity(NULL)""";
 
-    /** A running VACUUM holds nothing back, and every statement does for a moment. */
+    /** A running VACUUM holds nothing back. Every statement does for a moment, and every standby a few transactions. */
     private static final String VACUUM_BLOCKERS = """
             SELECT kind, %s AS name, %s AS database, age, since FROM (
                 SELECT CASE backend_type WHEN 'walsender' THEN 'standby' ELSE 'session' END AS kind,
@@ -63,7 +63,7 @@ public record SessionReader(InspectedServer server) {
                 UNION ALL SELECT 'slot', slot_name::text, NULL, greatest(age(xmin), age(catalog_xmin)), NULL FROM pg_get_replication_slots()
                 UNION ALL SELECT 'prepared transaction', gid, datname, age(transaction), prepared
                     FROM pg_prepared_xact() LEFT JOIN pg_database d ON d.oid = dbid) all_kinds
-            WHERE age > 0 ORDER BY age DESC, since LIMIT 10""".formatted(Row.bytesOf("name"), Row.bytesOf("database"), DATABASE);
+            WHERE age >= CASE WHEN since IS NULL THEN 1000 ELSE 1 END ORDER BY age DESC, since LIMIT 10""".formatted(Row.bytesOf("name"), Row.bytesOf("database"), DATABASE);
 
     private record Read(Session session, int total) {}
 

@@ -32,6 +32,9 @@ final class LogSearch {
 
     private static final int MOST_GAPS = 20;
 
+    /** PgBouncer logs each login of the agent to its console, which would crowd out all else. */
+    private static final String OWN_LOGIN = "pgbouncer access from unix socket";
+
     private final LogQuery query;
     private final Optional<Pattern> grep;
     private final Ticker ticker;
@@ -74,6 +77,11 @@ final class LogSearch {
             return Optional.empty();
         }
         var whole = segment.log().format().text(message);
+        if (grep.isEmpty()
+                && segment.log().source().equals("pgbouncer")
+                && whole.stripTrailing().endsWith(OWN_LOGIN)) {
+            return Optional.empty();
+        }
         var text = whole.substring(0, Math.min(whole.length(), MOST_CHARS_OF_AN_ENTRY));
         var truncated = text.length() < whole.length() || message.end() - message.start() >= LogSegment.LEAST_BYTES;
         // Whether an expression matches must not depend on a password.

@@ -190,6 +190,17 @@ class LogReaderTest {
     }
 
     @Test
+    void theAgentsLoginsToPgbouncerShowOnlyInASearch() throws IOException {
+        logs.append(
+                "pgbouncer/pgbouncer.log",
+                line(1, "LOG C-0x55: pgbouncer/pgbouncer@unix(7):6432 pgbouncer access from unix socket")
+                        + line(2, "LOG RELOAD command issued"));
+
+        assertThat(texts(logs.read(newest(9)))).singleElement().asString().contains("RELOAD");
+        assertThat(logs.read(grep("access from")).entries()).hasSize(1);
+    }
+
+    @Test
     void bytesThatAreNoUtf8AreReplaced() throws IOException {
         var file = logs.append(POSTGRES, "");
         Files.writeString(file, line(1, "LOG:  café") + line(2, "LOG:  next"), StandardCharsets.ISO_8859_1);

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
-import org.junit.jupiter.api.function.Executable;
 import io.matriarch.orchestrator.activity.ActivityBody;
 import io.matriarch.orchestrator.wire.WireJson;
 import io.matriarch.protocol.activity.LockNode;
@@ -31,6 +30,7 @@ import java.util.stream.Stream;
 import javax.net.SocketFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -126,7 +126,8 @@ public final class ActivitySystemIT {
                     disconnect();
                     stage.execute();
                 }));
-        assertThat(site.run("events", site.name(), "--output", "json")).doesNotContain("update cards", "failover-started");
+        assertThat(site.run("events", site.name(), "--output", "json"))
+                .doesNotContain("update cards", "failover-started");
     }
 
     private void everyPortOfEveryHostShowsItsClient() throws Exception {
@@ -141,6 +142,11 @@ public final class ActivitySystemIT {
         var activity = read();
 
         assertThat(activity.members()).allMatch(member -> member.problems().isEmpty());
+        assertThat(activity.members().getFirst().server().orElseThrow().sessions())
+                .filteredOn(session -> session.application().equals(Optional.of("matriarch")))
+                .isNotEmpty()
+                .allMatch(Session::internal);
+        assertThat(site.run("logs", site.name(), "--source", "pgbouncer")).doesNotContain("access from unix socket");
         assertThat(clients)
                 .allSatisfy(client -> assertThat(
                                 sessionOf(client, activity).origin().client())

@@ -24,7 +24,7 @@ public final class SessionOrders {
             return Optional.of(new Refusal.NothingToDo(name
                     + " belongs to PostgreSQL, replication or Matriarch; `matriarch abort` ends a backup or a check"));
         }
-        if (action == Action.CANCEL && !session.isActive()) {
+        if (action == Action.CANCEL && !session.runsStatement()) {
             return Optional.of(
                     new Refusal.NothingToDo(
                             name

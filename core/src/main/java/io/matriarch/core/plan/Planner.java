@@ -216,9 +216,8 @@ public final class Planner {
                 : command.committing()
                         ? "%s is disconnected; if it is committing, that commit becomes visible although no standby has confirmed it"
                         : "%s is disconnected, and a transaction that it has open is rolled back";
-        var sentence = effect.formatted(order.session());
-        plan.clients("%s", sentence);
-        plan.harm(Harm.Kind.ENDS_TRANSACTIONS, command, sentence);
+        plan.clients("only the client of that session gets an error");
+        plan.harm(Harm.Kind.ENDS_TRANSACTIONS, command, effect.formatted(order.session()));
     }
 
     private void resume() {

@@ -50,7 +50,7 @@ public record Session(
     /** What a commit waits for. In lower case, because versions differ in that. */
     public static final List<String> WAITS_OF_A_COMMIT = List.of("syncrep", "walwrite", "walsync");
 
-    public boolean isActive() {
+    public boolean runsStatement() {
         return state.filter("active"::equals).isPresent();
     }
 

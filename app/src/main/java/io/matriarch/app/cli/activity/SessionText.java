@@ -50,7 +50,7 @@ record SessionText(ActivityBody.Member member, boolean all) {
                 .formatted(
                         server.connections(),
                         server.maxConnections(),
-                        users.stream().filter(Session::isActive).count() - waiting,
+                        users.stream().filter(Session::runsStatement).count() - waiting,
                         waiting,
                         users.stream()
                                 .filter(session -> session.state().orElse("").startsWith("idle in"))
@@ -129,7 +129,7 @@ record SessionText(ActivityBody.Member member, boolean all) {
                 .map(lock -> "waits for %s on %s".formatted(lock.mode(), lock.object()))
                 .orElseGet(() -> session.state().orElse("")
                         + session.waitEvent()
-                                .filter(_ -> session.isActive())
+                                .filter(_ -> session.runsStatement())
                                 .map(" (%s)"::formatted)
                                 .orElse(""));
     }
