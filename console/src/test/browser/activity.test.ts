@@ -151,6 +151,36 @@ export const steps: Steps = {
       assert.ok(await button("Confirm cancel").isDisabled());
     }),
 
+  "a refreshed plan cannot be confirmed on a reading that began before it": () =>
+    withJam(async ({ readers: [reader] }) => {
+      await open(ACTIVITY);
+      await choose("Cancel", reader);
+      await button("Confirm cancel").click({ trial: true });
+      const held: (() => Promise<void>)[] = [];
+      await page.route(`**/v1/${ACTIVITY}`, async (route) => {
+        const response = await route.fetch();
+        held.push(() => route.fulfill({ response }));
+      });
+      const nextReading = () => until("a reading", async () => held.shift());
+      const deliverEarlier = await nextReading();
+
+      await query(`SELECT pg_cancel_backend(${reader.pid})`);
+      reader.send("ROLLBACK; SELECT 'a later statement' FROM orders");
+      await reader.printed(/ROLLBACK/);
+      await waits(reader);
+      await button("Confirm cancel").click();
+      await button("Refresh preview").click();
+      await dialog().getByText("Reading the session again…").waitFor();
+      await dialog().getByText("Steps:").waitFor();
+      await deliverEarlier();
+      const deliverLater = await nextReading();
+      assert.ok(await button("Confirm cancel").isDisabled());
+      await deliverLater();
+      await dialog().getByText("This statement has ended.").waitFor();
+      assert.ok(await button("Confirm cancel").isDisabled());
+      await page.unrouteAll({ behavior: "wait" });
+    }),
+
   "a viewer sees who blocks, but no statement, and cannot end a session": () =>
     withJam(async ({ holder }) => {
       const { token } = await api<Required<Token>>("tokens", { name: "activity-viewer", role: "viewer" });

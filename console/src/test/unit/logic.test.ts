@@ -1,8 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { outcomeOf } from "../../main/web/actions/outcome";
+import { BACKUP } from "../../main/web/actions/actions";
+import { endingOf, outcomeOf } from "../../main/web/actions/outcome";
 import { lastEventId } from "../../main/web/api/stream";
 import type {
+  Backup,
   Cluster,
   HistoryLine,
   Host,
@@ -209,6 +211,42 @@ test("an operation is completed only by its own event", () => {
   assert.equal(outcome(line("switchover-abandoned", "op-1")), "failed");
   assert.equal(outcome(line("instance-task-failed", "op-1")), "failed");
   assert.equal(outcome(line("failover-completed", "op-2")), "unknown");
+});
+
+test("an aborted upgrade, handover, etcd move or site switch ends with the sentence of its last event", () => {
+  const answer = { operation: "op-1", sequence: 7 };
+  const step = { sequence: 8, at: "", text: "a step", type: "major-upgrade-step-ended", operation: "op-1" };
+  for (const type of ["major-upgrade-ended", "handover-ended", "etcd-move-ended", "site-switch-ended"]) {
+    const last = { ...step, sequence: 9, text: "it was aborted", type };
+    assert.equal(outcomeOf(answer, [step, last], cluster("pg")), "ended");
+    assert.equal(endingOf(answer, [step, last])?.text, "it was aborted");
+    assert.equal(outcomeOf(answer, [step, last], { ...cluster("pg"), sequence: 8 }), "running");
+    assert.equal(outcomeOf(answer, [{ ...last, operation: "op-2" }], cluster("pg")), "unknown");
+  }
+  assert.equal(outcomeOf(answer, [step], cluster("pg")), "running");
+});
+
+test("a backup is awaited until one is listed that has ended after the command", () => {
+  const answer = {
+    sequence: 9,
+    events: [{ sequence: 9, type: "instance-task-started", at: "2026-01-02T03:04:05.678Z" }],
+  };
+  const backup = (started: string, ended: string): Backup => ({
+    instance: "pg-1",
+    label: started,
+    type: "full",
+    started_at: `2026-01-02T${started}Z`,
+    ended_at: `2026-01-02T${ended}Z`,
+    bytes: 1,
+    stored_bytes: 1,
+    wal_start: "0/1",
+    wal_stop: "0/2",
+  });
+  const awaited = (backups?: Backup[]) => BACKUP.awaited?.({ cluster: cluster("pg"), backups }, answer);
+  const old = backup("03:00:00", "03:04:05");
+  assert.equal(awaited(), "the agent to list the backup");
+  assert.equal(awaited([old]), "the agent to list the backup");
+  assert.equal(awaited([old, backup("03:04:05", "03:04:07")]), undefined);
 });
 
 test("a connection string brackets IPv6 addresses and encodes names", () => {

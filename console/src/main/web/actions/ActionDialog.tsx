@@ -18,7 +18,7 @@ export function ActionDialog({ action, shown, stale, onClose }: Props) {
   const { cluster } = shown;
   const title = `${action.label} ${subjectOf(action) ?? cluster.name}`;
   const dialog = useRef<HTMLDialogElement>(null);
-  const [accepted, setAccepted] = useState<{ answer: Answer; before: Shown }>();
+  const [accepted, setAccepted] = useState<Answer>();
   useEffect(() => dialog.current?.showModal(), []);
   const close = () => dialog.current?.close();
 
@@ -35,7 +35,7 @@ export function ActionDialog({ action, shown, stale, onClose }: Props) {
   );
   const sent = (request: Promise<Answer>) => {
     open.current = request;
-    request.then((answer) => setAccepted({ answer, before: shown }), ended);
+    request.then(setAccepted, ended);
   };
 
   return (
@@ -46,8 +46,8 @@ export function ActionDialog({ action, shown, stale, onClose }: Props) {
         {accepted ? (
           <Progress
             cluster={cluster}
-            answer={accepted.answer}
-            awaited={action.awaited?.(shown, accepted.before)}
+            answer={accepted}
+            awaited={action.awaited?.(shown, accepted)}
             onEnded={ended}
             onClose={close}
           />

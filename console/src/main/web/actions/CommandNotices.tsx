@@ -1,13 +1,13 @@
 import { useEffect, useState } from "react";
 import { asApiError, clusterPath } from "../api/client";
-import { useResource } from "../api/resource";
+import { isTransient, useResource } from "../api/resource";
 import type { Answer, Cluster } from "../api/types";
 import { Notice } from "../parts/common";
 import { clusterLink } from "../shell/location";
 import { type Followed, forget, useFollowed } from "./followed";
-import { failureOf, outcomeOf, problemOf, useEventsSince } from "./outcome";
+import { endingOf, failureOf, outcomeOf, problemOf, useEventsSince } from "./outcome";
 
-/** Reports a command that goes wrong after its dialog was closed, on whichever page is open, until it is dismissed. */
+/** Reports a command that may have gone wrong after its dialog was closed, on whichever page is open, until it is dismissed. */
 export function CommandNotices() {
   return (
     <div className="command-notices stack tight">
@@ -32,10 +32,15 @@ function Command({ command }: { command: Followed }) {
 
 function Accepted({ command, answer }: { command: Followed; answer: Answer }) {
   const [text, setText] = useState(answer.operation ? undefined : answer.warning);
-  const cluster = useResource<Cluster>(text ? undefined : clusterPath(command.cluster), { everyMs: 2000 }).data;
-  const lines = useEventsSince(answer, cluster).data ?? [];
+  const live = useResource<Cluster>(text ? undefined : clusterPath(command.cluster), { everyMs: 2000 });
+  const cluster = live.data;
+  const events = useEventsSince(answer, cluster);
+  const lines = events.data ?? [];
+  const refusal = [live.error, events.error].find((error) => error && !isTransient(error));
+  if (refusal) setText(`Its outcome cannot be read: ${refusal.message}`);
   const outcome = cluster && outcomeOf(answer, lines, cluster);
   if (outcome === "failed") setText(`Failed: ${failureOf(answer, lines)?.text}`);
+  if (outcome === "ended") setText(`Ended: ${endingOf(answer, lines)?.text}`);
   if (outcome === "unknown") setText("No longer in progress, and no event reports its outcome.");
   useEffect(() => {
     if (outcome === "completed") forget(command.id);

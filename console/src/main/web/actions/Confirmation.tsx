@@ -38,10 +38,13 @@ export function Confirmation({ action, cluster, stale, onSent, onClose }: Props)
     .replace("{pid}", String(session?.pid));
   // Names the previewed candidate, since the most advanced replica can change without an event.
   const target = preview.data?.decision.target;
+  // A preview names none while another switchover runs.
+  const [lastTarget, setLastTarget] = useState<string>();
+  if (target && target !== lastTarget) setLastTarget(target);
   const body = action.choice && target ? { [action.choice.field]: target } : (action.body ?? fields);
   const previewed = !action.decision || (preview.data?.accepted && !preview.error);
   const planPath = previewed ? clusterPath(cluster.name, route, { dryRun: "true" }) : undefined;
-  const { plan, refusal } = usePlan(planPath, body, reviewed);
+  const { plan, plannedAt, refusal } = usePlan(planPath, body, reviewed);
   const harms = plan?.harms.map(({ id }) => id) ?? [];
   const name = String(session?.pid ?? action.instance ?? cluster.name);
   const destructive = action.destructive || harms.length > 0;
@@ -49,9 +52,18 @@ export function Confirmation({ action, cluster, stale, onSent, onClose }: Props)
   const changed = cluster.sequence !== reviewed.sequence;
   const outdated = problem?.status === OUTDATED;
 
+  // The plan is bound to whatever the session did when it was made. Only a later reading proves that this is what is shown.
+  const unverified = session && plannedAt !== undefined && (session.readAt ?? 0) <= plannedAt;
+  const obstacle = session?.obstacle ?? (unverified ? "Reading the session again…" : undefined);
+
+  const choose = (value: string) => {
+    setLastTarget(undefined);
+    setChoice(value);
+  };
+
   const refresh = () => {
     // A successor that has become the primary is not replaced by the next best: the switchover may have been done already.
-    if (target && target === cluster.leader) setChoice(target);
+    if (lastTarget && lastTarget === cluster.leader) setChoice(lastTarget);
     // What an exit loses depends on the phase of its operation.
     if (action.body) setTyped("");
     setProblem(undefined);
@@ -78,7 +90,7 @@ export function Confirmation({ action, cluster, stale, onSent, onClose }: Props)
           The primary is now {reviewed.leader}. It was {firstPrimary ?? "none"} when you opened this dialog.
         </Notice>
       )}
-      {action.choice && <Choice label={action.choice.label} options={options} value={choice} onChange={setChoice} />}
+      {action.choice && <Choice label={action.choice.label} options={options} value={choice} onChange={choose} />}
       {session?.view}
       <section className="preview stack tight" aria-label="Preview">
         <h3>Preview</h3>
@@ -92,7 +104,7 @@ export function Confirmation({ action, cluster, stale, onSent, onClose }: Props)
         <input value={reason} maxLength={500} onChange={(event) => setReason(event.target.value)} />
       </label>
       {destructive && <TypedName name={name} typed={typed} onChange={setTyped} />}
-      {session?.obstacle && !sending && <Notice tone="warning">{session.obstacle}</Notice>}
+      {obstacle && !sending && <Notice tone="warning">{obstacle}</Notice>}
       {problem && <Notice tone="critical">{problemOf(problem)}</Notice>}
       {changed && !sending && !outdated && (
         <Notice tone="warning">The cluster has new events since this preview.</Notice>
@@ -108,7 +120,7 @@ export function Confirmation({ action, cluster, stale, onSent, onClose }: Props)
         )}
         <button
           className={destructive ? "danger" : "primary"}
-          disabled={stale || changed || outdated || sending || !plan || !confirmed || session?.obstacle !== undefined}
+          disabled={stale || changed || outdated || sending || !plan || !confirmed || obstacle !== undefined}
         >
           {sending ? "Sending…" : `Confirm ${action.label.toLowerCase()}`}
         </button>

@@ -2,7 +2,7 @@ import { useEffect } from "react";
 import type { Answer, Cluster } from "../api/types";
 import { Loaded, Notice } from "../parts/common";
 import { EventList } from "../parts/EventList";
-import { outcomeOf, useEventsSince } from "./outcome";
+import { endingOf, outcomeOf, useEventsSince } from "./outcome";
 
 const OUTCOMES = {
   running: ["neutral", "In progress. It continues on the server if you close this dialog."],
@@ -30,7 +30,9 @@ export function Progress({ cluster, answer, awaited, onEnded, onClose }: Props) 
   const settling = outcome === "completed" && awaited !== undefined;
   const [tone, text] = settling
     ? (["neutral", `The task has ended. Waiting for ${awaited}.`] as const)
-    : OUTCOMES[outcome];
+    : outcome === "ended"
+      ? (["warning", `Ended: ${endingOf(answer, lines.data ?? [])?.text}`] as const)
+      : OUTCOMES[outcome];
   const instance = cluster.operations.find(({ id }) => id === answer.operation)?.instance;
   const row = cluster.rows.find((candidate) => candidate.instance === instance);
   return (

@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import type { Backup, Cluster, OperationExit } from "../api/types";
+import type { Answer, Backup, Cluster, OperationExit } from "../api/types";
 import { toneOf } from "../fleet/health";
 
 /** What the page behind a dialog shows. */
@@ -14,8 +14,15 @@ export interface Action {
   /** Below /v1/clusters/{name}, as in openapi.json. */
   route: string;
   instance?: string;
-  /** The session on that instance, how the dialog shows it, and why the command cannot be confirmed now. */
-  session?: { pid: number; view?: ReactNode; obstacle?: string };
+  /** The session on that instance. */
+  session?: {
+    pid: number;
+    view?: ReactNode;
+    /** Why the command cannot be confirmed, according to the last reading. */
+    obstacle?: string;
+    /** When that reading began, by `performance.now()`. */
+    readAt?: number;
+  };
   /** The fixed fields of the request. */
   body?: object;
   /** A field of the request that the user chooses; the first option is the default, and "" leaves the field out. */
@@ -25,7 +32,7 @@ export interface Action {
   /** The user must type the process ID, or the name of the instance or else the cluster. A plan with a harm requires that too. */
   destructive?: boolean;
   /** What the page lacks of the result, if anything. An agent reports the end of a task before it reports its effect. */
-  awaited?: (now: Shown, before: Shown) => string | undefined;
+  awaited?: (shown: Shown, answer: Answer) => string | undefined;
 }
 
 /** What the command acts on, unless that is the cluster. */
@@ -41,9 +48,10 @@ const healthOfInstance =
     return row && toneOf(row) !== "ok" ? `${instance} to be healthy (now: ${row.state})` : undefined;
   };
 
-function newBackup(now: Shown, before: Shown) {
-  const known = new Set(before.backups?.map(({ label }) => label));
-  return now.backups?.some(({ label }) => !known.has(label)) ? undefined : "the agent to list the backup";
+/** Goes by a backup's end: its start is in whole seconds and by another host's clock, so it can precede the command. */
+function newBackup({ backups }: Shown, { events: [started] }: Answer) {
+  const isListed = !started || backups?.some(({ ended_at }) => Date.parse(ended_at) >= Date.parse(started.at));
+  return isListed ? undefined : "the agent to list the backup";
 }
 
 export const SWITCHOVER: Action = {

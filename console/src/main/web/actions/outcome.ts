@@ -26,7 +26,13 @@ type Accepted = Pick<Answer, "operation" | "sequence">;
 export const failureOf = ({ operation }: Accepted, lines: HistoryLine[]) =>
   lines.find((line) => line.operation === operation && /-(failed|abandoned)$/.test(line.type));
 
-export type Outcome = "running" | "completed" | "failed" | "unknown";
+const ENDINGS = new Set(["major-upgrade-ended", "handover-ended", "etcd-move-ended", "site-switch-ended"]);
+
+/** The last event of an operation that has one type of event for success and failure. Only its text tells which. */
+export const endingOf = ({ operation }: Accepted, lines: HistoryLine[]) =>
+  lines.find((line) => line.operation === operation && ENDINGS.has(line.type));
+
+export type Outcome = "running" | "completed" | "failed" | "ended" | "unknown";
 
 /**
  * How a command stands. It is running until `cluster` has its last event, or the next dialog would review an outdated cluster.
@@ -36,6 +42,8 @@ export type Outcome = "running" | "completed" | "failed" | "unknown";
 export function outcomeOf(answer: Accepted, lines: HistoryLine[], cluster: Cluster): Outcome {
   const { operation, sequence } = answer;
   if (operation === undefined) return cluster.sequence >= sequence ? "completed" : "running";
+  const ending = endingOf(answer, lines);
+  if (ending) return cluster.sequence >= ending.sequence ? "ended" : "running";
   if (failureOf(answer, lines)) return "failed";
   const end = lines.find((line) => line.operation === operation && line.type.endsWith("-completed"));
   if (end) return cluster.sequence >= end.sequence ? "completed" : "running";

@@ -5,6 +5,8 @@ import { Notice } from "../parts/common";
 
 interface DryRun {
   plan?: Plan;
+  /** When it arrived, by `performance.now()`. */
+  plannedAt?: number;
   /** Why there is none. */
   refusal?: string;
 }
@@ -18,7 +20,7 @@ export function usePlan(path: string | undefined, body: object, version: unknown
     let superseded = false;
     const show = (result: DryRun) => superseded || setLast({ ...result, path, text, version });
     post<Answer>(path, JSON.parse(text), {}).then(
-      (answer) => show({ plan: answer.plans?.[0] }),
+      (answer) => show({ plan: answer.plans?.[0], plannedAt: performance.now() }),
       (failure: unknown) => show({ refusal: `No plan: ${asApiError(failure).message}` }),
     );
     return () => {

@@ -1,4 +1,3 @@
-import { useState } from "react";
 import { ActionDialog } from "../actions/ActionDialog";
 import type { Resource } from "../api/resource";
 import type { Activity, Cluster } from "../api/types";
@@ -14,19 +13,19 @@ interface Props {
   onClose: () => void;
 }
 
-/** Keeps showing the session as it was chosen, and can be confirmed only while a later reading still has it. */
+/** Keeps showing the session as it was chosen, and can be confirmed only while a reading after the plan still has it. */
 export function EndingDialog({ ending, cluster, live, stale, onClose }: Props) {
-  const [beforeOpening] = useState(live.data);
   const obstacle = live.error
     ? `The session cannot be read: ${live.error.message}`
-    : live.data && live.data !== beforeOpening
-      ? obstacleTo(ending, live.data)
-      : "Reading the session again…";
+    : live.data && obstacleTo(ending, live.data);
   const view = (
     <section className="session stack" aria-label="Session">
       <SessionFacts session={ending.session} at={ending.at} />
     </section>
   );
-  const action = { ...actionOf(ending), session: { pid: ending.session.pid, view, obstacle } };
+  const action = {
+    ...actionOf(ending),
+    session: { pid: ending.session.pid, view, obstacle, readAt: live.requestedAt },
+  };
   return <ActionDialog action={action} shown={{ cluster }} stale={stale} onClose={onClose} />;
 }

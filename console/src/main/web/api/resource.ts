@@ -6,6 +6,8 @@ export interface Resource<T> {
   data?: T;
   /** When it arrived, in milliseconds since 1970. */
   receivedAt?: number;
+  /** When it was requested, by `performance.now()`. */
+  requestedAt?: number;
   error?: ApiError;
 }
 
@@ -27,7 +29,7 @@ function onVisibilityChange(listener: () => void) {
 
 export const useVisible = () => useSyncExternalStore(onVisibilityChange, () => !document.hidden);
 
-const isTransient = ({ status }: ApiError) => status === undefined || status === 429 || status >= 500;
+export const isTransient = ({ status }: ApiError) => status === undefined || status === 429 || status >= 500;
 
 /** Reads `path`, with at most one request in flight, and none while the tab is hidden. */
 export function useResource<T>(path: string | undefined, options: Options = {}): Resource<T> {
@@ -42,11 +44,11 @@ export function useResource<T>(path: string | undefined, options: Options = {}):
     let timer: number | undefined;
     const again = (ms: number) => (timer = superseded ? undefined : window.setTimeout(load, ms));
     const request = async () => {
-      const started = Date.now();
+      const requestedAt = performance.now();
       try {
         const data = await get<T>(path);
-        setResult({ path, data, receivedAt: Date.now() });
-        if (everyMs) again(Math.max(everyMs, Math.min(2 * (Date.now() - started), 2 * everyMs)));
+        setResult({ path, data, requestedAt, receivedAt: Date.now() });
+        if (everyMs) again(Math.max(everyMs, Math.min(2 * (performance.now() - requestedAt), 2 * everyMs)));
       } catch (failure) {
         const error = asApiError(failure);
         setResult((last) => (last.path === path ? { ...last, error } : { path, error }));
