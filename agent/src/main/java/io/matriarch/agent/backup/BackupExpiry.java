@@ -176,8 +176,11 @@ public final class BackupExpiry {
             if (held.hasPassed()) {
                 try {
                     // After a hold, other backups are past the limit than when the expiry was allowed.
-                    if (command.getValue().check().stillOwns()
-                            && command.getValue().keepsASoundStart(clock.instant())) {
+                    if (!command.getValue().keepsASoundStart(clock.instant())) {
+                        LOG.warn(
+                                "no backup in {} expires, because the oldest full backup that would stay is damaged",
+                                repository.name());
+                    } else if (command.getValue().check().stillOwns()) {
                         recorder.record(
                                 repository,
                                 () -> repository.run(command.getValue().command()));

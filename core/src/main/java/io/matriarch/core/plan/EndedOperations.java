@@ -81,7 +81,7 @@ record EndedOperations(CommandDecider decider, PlanDraft plan, ClusterCommand co
 
     /** Failovers follow one another while no server starts, so consent to end one holds for the next. */
     private static String subject(Operation operation) {
-        return operation instanceof LeaderChangeOperation
+        return operation instanceof LeaderChangeOperation && operation.kind().equals("failover")
                 ? operation.kind()
                 : operation.id().value();
     }
