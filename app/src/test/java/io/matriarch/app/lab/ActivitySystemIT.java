@@ -225,7 +225,7 @@ public final class ActivitySystemIT {
         connect("admin", "shop", 1, 5432)
                 .run("select pg_sleep(0.5), count(*) from cards")
                 .run("begin; lock cards; prepare transaction 'left'");
-        start(connect("app", "shop", 1, 5432), "select from cards", 1);
+        var _ = start(connect("app", "shop", 1, 5432), "select from cards", 1);
         connect("admin", "small", 1, 5432).run("begin; lock pg_class");
 
         assertThat(sessionOf(latin, read()).statement().orElseThrow()).contains("größe \033[2J");
@@ -247,7 +247,7 @@ public final class ActivitySystemIT {
                         .equals("0"));
         connect("app", "shop", 1, 5432).run("begin; lock cards");
         var impatient = connect("app", "shop", 2, 5433);
-        start(impatient, "select from cards -- password 'hunter2'", 1);
+        var _ = start(impatient, "select from cards -- password 'hunter2'", 1);
         impatient.connection().abort(Runnable::run);
 
         lab.await(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.core.cluster.ModelCluster;
 import io.matriarch.core.testing.Scene;
+import io.matriarch.protocol.activity.SessionOrder;
 import io.matriarch.protocol.backup.BackupType;
 import io.matriarch.protocol.backup.RecoveryTarget;
 import io.matriarch.protocol.backup.RestoreSpec;
@@ -89,6 +90,18 @@ final class OperationWalkTest {
                 new ClusterCommand.Backup(BackupType.FULL),
                 new ClusterCommand.Restore(Optional.empty(), RestoreSpec.to(new RecoveryTarget.EndOfWal())),
                 new ClusterCommand.Rotate(),
+                new ClusterCommand.EndSession(
+                        Scene.instance(1),
+                        new SessionOrder(
+                                SessionOrder.Action.TERMINATE,
+                                4711,
+                                Instant.EPOCH,
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.empty()),
+                        false),
                 new ClusterCommand.Host(
                         Scene.instance(2),
                         new HostRequest.Queue(

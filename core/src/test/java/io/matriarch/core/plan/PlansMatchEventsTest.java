@@ -443,7 +443,10 @@ final class PlansMatchEventsTest {
         }
 
         private String subject(OperationId id) {
-            return operation(id) instanceof LeaderChangeOperation change ? change.kind() : id.value();
+            return operation(id) instanceof LeaderChangeOperation change
+                            && change.kind().equals("failover")
+                    ? "failover"
+                    : id.value();
         }
 
         private boolean hasRunToItsEnd() {

@@ -13,6 +13,7 @@ import io.matriarch.orchestrator.testing.SampleSessions;
 import io.matriarch.orchestrator.testing.Sites;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.Refusal;
+import io.matriarch.protocol.event.ActivityEvents.SessionEndOrdered;
 import io.matriarch.protocol.event.JobEvents.BranchOpened;
 import io.matriarch.protocol.event.JobEvents.JobStarted;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterPaused;
@@ -175,6 +176,8 @@ class OpenApiTest {
             io.matriarch.protocol.id.ClusterName cluster, ClusterCommand command) {
         return switch (command) {
             case ClusterCommand.Pause pause -> api.clusters.accepted(cluster, null, new ClusterPaused(TestApi.START));
+            case ClusterCommand.EndSession end ->
+                api.clusters.accepted(cluster, null, new SessionEndOrdered(end.instance(), end.order(), TestApi.START));
             case ClusterCommand other ->
                 api.clusters.accepted(
                         cluster,

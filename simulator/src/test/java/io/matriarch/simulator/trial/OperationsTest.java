@@ -49,8 +49,9 @@ class OperationsTest {
         var planned = EnumSet.noneOf(OperatorCommand.class);
         var given = new HashSet<Class<?>>();
         // Work on hosts needs several clusters and their coordinator, which only HostMaintenanceTest has.
+        // An order to end a session changes no state, and simulated servers have no sessions to end.
         var all = Stream.of(ClusterCommand.class.getPermittedSubclasses())
-                .filter(command -> command != ClusterCommand.Host.class)
+                .filter(command -> command != ClusterCommand.Host.class && command != ClusterCommand.EndSession.class)
                 .toList();
         try (var trial = new Trial(AkkaRuntime.create())) {
             trial.run(
