@@ -59,8 +59,8 @@
     <flyway.version>13.15.0</flyway.version>
     <grpc.version>1.86.0</grpc.version>
     <guava.version>33.8.0-jre</guava.version>
-    <!-- The newest that Flyway has verified; it warns of a newer one at each start. -->
-    <h2.version>2.5.252</h2.version>
+    <!-- After a crash, earlier ones can lose acknowledged commits; see CrashPointsTest. -->
+    <h2.version>2.6.260</h2.version>
     <hikari.version>7.1.0</hikari.version>
     <jackson.version>2.23.1</jackson.version>
     <!-- Flyway's own; ours is Jackson 2. -->

@@ -10,6 +10,8 @@
   <logger name="slick" level="WARN"/>
   <logger name="com.zaxxer.hikari" level="WARN"/>
   <logger name="org.flywaydb" level="WARN"/>
+  <!-- It would warn at each start that it has not verified this version of H2. -->
+  <logger name="org.flywaydb.core.internal.database.base.Database" level="ERROR"/>
   <logger name="io.grpc" level="WARN"/>
   <logger name="io.netty" level="WARN"/>
   <logger name="io.vertx" level="WARN"/>

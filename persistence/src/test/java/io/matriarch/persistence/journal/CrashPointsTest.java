@@ -1,0 +1,124 @@
+package io.matriarch.persistence.journal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.h2.store.fs.FileBaseDefault;
+import org.h2.store.fs.FilePath;
+import org.h2.store.fs.FilePathWrapper;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Opens the H2 file as a crash after each write would leave it. H2 reuses its space at once here, and otherwise after 45 s. */
+public final class CrashPointsTest {
+
+    private static final String SETTINGS = ";WRITE_DELAY=0;FILE_LOCK=FS;TRACE_LEVEL_FILE=0";
+    private static volatile Runnable afterWrite = () -> {};
+
+    /** H2 makes its instances by reflection. */
+    public static final class Watched extends FilePathWrapper {
+        @Override
+        public String getScheme() {
+            return "watched";
+        }
+
+        @Override
+        public FileChannel open(String mode) throws IOException {
+            var file = getBase().open(mode);
+            return new FileBaseDefault() {
+                @Override
+                public int read(ByteBuffer into, long position) throws IOException {
+                    return file.read(into, position);
+                }
+
+                @Override
+                public int write(ByteBuffer from, long position) throws IOException {
+                    var written = file.write(from, position);
+                    afterWrite.run();
+                    return written;
+                }
+
+                @Override
+                public long size() throws IOException {
+                    return file.size();
+                }
+
+                @Override
+                protected void implTruncate(long size) throws IOException {
+                    file.truncate(size);
+                    afterWrite.run();
+                }
+
+                @Override
+                public FileLock tryLock(long position, long size, boolean shared) throws IOException {
+                    return file.tryLock(position, size, shared);
+                }
+
+                @Override
+                protected void implCloseChannel() throws IOException {
+                    file.close();
+                }
+            };
+        }
+    }
+
+    @Test
+    void noCrashLosesAnAcknowledgedCommit(@TempDir Path directory) throws SQLException {
+        FilePath.register(new Watched());
+        var acknowledged = new AtomicInteger();
+        var lost = new ArrayList<Integer>();
+        var random = new Random(1);
+        try (var connection = DriverManager.getConnection(
+                        "jdbc:h2:watched:" + directory.resolve("live") + SETTINGS + ";RETENTION_TIME=50");
+                var statement = connection.createStatement()) {
+            statement.execute("create table events (id bigint auto_increment primary key, body varchar(4000))");
+            statement.execute(
+                    "create table probe (id int primary key, body varchar(40)); insert into probe values (1, '')");
+            afterWrite = () -> lost.add(Math.max(0, acknowledged.get() - eventsAfterCrash(directory)));
+            try {
+                for (var commit = 0; commit < 200; commit++) {
+                    if (random.nextInt(3) == 0) {
+                        statement.execute(
+                                "insert into events (body) values (repeat('x', %d))".formatted(random.nextInt(3_000)));
+                        acknowledged.incrementAndGet();
+                    } else {
+                        statement.execute("update probe set body = '%d'".formatted(random.nextLong()));
+                    }
+                }
+            } finally {
+                afterWrite = () -> {};
+            }
+        }
+
+        assertThat(lost).hasSizeGreaterThanOrEqualTo(200).containsOnly(0);
+    }
+
+    private static int eventsAfterCrash(Path directory) {
+        try {
+            Files.copy(
+                    directory.resolve("live.mv.db"),
+                    directory.resolve("crashed.mv.db"),
+                    StandardCopyOption.REPLACE_EXISTING);
+            try (var connection =
+                            DriverManager.getConnection("jdbc:h2:file:" + directory.resolve("crashed") + SETTINGS);
+                    var statement = connection.createStatement();
+                    var row = statement.executeQuery("select count(*) from events")) {
+                row.next();
+                return row.getInt(1);
+            }
+        } catch (IOException | SQLException unreadable) {
+            throw new IllegalStateException(unreadable);
+        }
+    }
+}
