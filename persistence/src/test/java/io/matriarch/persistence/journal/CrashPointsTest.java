@@ -38,12 +38,12 @@ public final class CrashPointsTest {
             var file = getBase().open(mode);
             return new FileBaseDefault() {
                 @Override
-                public int read(ByteBuffer into, long position) throws IOException {
+                public synchronized int read(ByteBuffer into, long position) throws IOException {
                     return file.read(into, position);
                 }
 
                 @Override
-                public int write(ByteBuffer from, long position) throws IOException {
+                public synchronized int write(ByteBuffer from, long position) throws IOException {
                     var written = file.write(from, position);
                     afterWrite.run();
                     return written;
