@@ -6,6 +6,7 @@
       <pattern>%d{HH:mm:ss.SSS} %-5level %logger{24} - %msg%n</pattern>
     </encoder>
   </appender>
+  <logger name="org.flywaydb.core.internal.database.base.Database" level="ERROR"/>
   <root level="WARN">
     <appender-ref ref="STDOUT"/>
   </root>
