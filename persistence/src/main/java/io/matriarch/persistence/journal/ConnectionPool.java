@@ -59,7 +59,7 @@ final class ConnectionPool {
         var pool = new HikariConfig();
         pool.setJdbcUrl(
                 "jdbc:h2:" + DurableFilePath.SCHEME + ":" + config.file().orElseThrow() + H2_SETTINGS);
-        pool.setDriverClassName("org.h2.Driver");
+        pool.setDriverClassName(H2Driver.class.getName());
         return pool;
     }
 

@@ -12,6 +12,7 @@ import java.nio.file.StandardCopyOption;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Properties;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.h2.store.fs.FileBaseDefault;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 public final class CrashPointsTest {
 
     private static final String SETTINGS = ";WRITE_DELAY=0;FILE_LOCK=FS;TRACE_LEVEL_FILE=0";
+    private static final AtomicInteger OVERWRITES = new AtomicInteger();
     private static volatile Runnable afterWrite = () -> {};
 
     /** H2 makes its instances by reflection. */
@@ -44,6 +46,9 @@ public final class CrashPointsTest {
 
                 @Override
                 public synchronized int write(ByteBuffer from, long position) throws IOException {
+                    if (position > 0 && position < file.size()) {
+                        OVERWRITES.incrementAndGet();
+                    }
                     var written = file.write(from, position);
                     afterWrite.run();
                     return written;
@@ -74,20 +79,24 @@ public final class CrashPointsTest {
     }
 
     @Test
-    void noCrashLosesAnAcknowledgedCommit(@TempDir Path directory) throws SQLException {
+    void noCrashLosesAnAcknowledgedCommit(@TempDir Path directory) throws SQLException, IOException {
         FilePath.register(new Watched());
         var acknowledged = new AtomicInteger();
         var lost = new ArrayList<Integer>();
+        Runnable check = () -> lost.add(Math.max(0, acknowledged.get() - eventsAfterCrash(directory)));
         var random = new Random(1);
-        try (var connection = DriverManager.getConnection(
-                        "jdbc:h2:watched:" + directory.resolve("live") + SETTINGS + ";RETENTION_TIME=50");
-                var statement = connection.createStatement()) {
-            statement.execute("create table events (id bigint auto_increment primary key, body varchar(4000))");
-            statement.execute(
-                    "create table probe (id int primary key, body varchar(40)); insert into probe values (1, '')");
-            afterWrite = () -> lost.add(Math.max(0, acknowledged.get() - eventsAfterCrash(directory)));
-            try {
-                for (var commit = 0; commit < 200; commit++) {
+        for (var life = 0; life < 4; life++) {
+            try (var connection = new H2Driver()
+                            .connect(
+                                    "jdbc:h2:watched:" + directory.resolve("live") + SETTINGS + ";RETENTION_TIME=0",
+                                    new Properties());
+                    var statement = connection.createStatement()) {
+                if (life == 0) {
+                    statement.execute("create table events (id bigint auto_increment primary key, body varchar(4000))");
+                    statement.execute("create table probe (body varchar(40)); insert into probe values ('')");
+                }
+                afterWrite = check;
+                for (var commit = 0; commit < 100; commit++) {
                     if (random.nextInt(3) == 0) {
                         statement.execute(
                                 "insert into events (body) values (repeat('x', %d))".formatted(random.nextInt(3_000)));
@@ -96,12 +105,19 @@ public final class CrashPointsTest {
                         statement.execute("update probe set body = '%d'".formatted(random.nextLong()));
                     }
                 }
+                Files.copy(directory.resolve("live.mv.db"), directory.resolve("killed"));
             } finally {
                 afterWrite = () -> {};
             }
+            // The next life recovers from a crash, and can crash while it does.
+            Files.move(
+                    directory.resolve("killed"), directory.resolve("live.mv.db"), StandardCopyOption.REPLACE_EXISTING);
+            afterWrite = check;
         }
 
-        assertThat(lost).hasSizeGreaterThanOrEqualTo(200).containsOnly(0);
+        assertThat(lost).hasSizeGreaterThanOrEqualTo(400);
+        assertThat(lost).filteredOn(commits -> commits > 0).isEmpty();
+        assertThat(OVERWRITES).as("commits written into reused space").hasValueGreaterThan(100);
     }
 
     private static int eventsAfterCrash(Path directory) {
