@@ -53,6 +53,9 @@ public record AccessRules(
         List<NodeAddress> encrypted,
         String others) {
 
+    /** The group of the roles that an import or a reversible upgrade has made. It exists only meanwhile. */
+    public static final String LINK_GROUP = "matriarch_link";
+
     private static final String MAP = "matriarch";
     private static final String LOOPBACK = "127.0.0.0/8";
 
@@ -335,11 +338,13 @@ public record AccessRules(
                 ? !members.isEmpty() && encrypted.size() == members.size()
                 : encrypted.stream().map(AccessRules::singleHost).anyMatch(network::equals);
         var role = replicator.value();
+        var links = rule(demandsTls ? "hostssl" : "host", "all", "+" + LINK_GROUP, network, "scram-sha-256");
         return demandsTls
                 ? List.of(
                         rule("hostssl", "replication,all", role, network, "scram-sha-256"),
-                        rule("hostnossl", "replication,all", role, network, "reject"))
-                : List.of(rule("host", "replication,all", role, network, "scram-sha-256"));
+                        rule("hostnossl", "replication,all", role, network, "reject"),
+                        links)
+                : List.of(rule("host", "replication,all", role, network, "scram-sha-256"), links);
     }
 
     private List<String> rules(AccessRule.Line line) {

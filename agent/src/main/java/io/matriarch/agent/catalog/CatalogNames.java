@@ -5,7 +5,7 @@ import io.matriarch.protocol.id.RoleName;
 import java.util.Optional;
 
 /** Names read from PostgreSQL's catalogs, where users can create some that no inventory can declare, such as one with a line break. */
-final class CatalogNames {
+public final class CatalogNames {
 
     /** The prefix is reserved, so this equals no declared role. */
     private static final RoleName OTHER_ROLE = new RoleName("pg_undeclarable");
@@ -22,7 +22,7 @@ final class CatalogNames {
     }
 
     /** Empty for a name that cannot be declared. */
-    static Optional<DatabaseName> database(String name) {
+    public static Optional<DatabaseName> database(String name) {
         try {
             return Optional.of(new DatabaseName(name));
         } catch (IllegalArgumentException undeclarable) {

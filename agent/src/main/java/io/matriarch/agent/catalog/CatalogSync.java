@@ -227,7 +227,7 @@ public final class CatalogSync {
      * The roles that may always connect: the replication role for pg_rewind, the exporters' role, and PgBouncer's
      * auth_user.
      */
-    private static List<RoleName> guests(DatabaseName database, ClusterSettings cluster) {
+    public static List<RoleName> guests(DatabaseName database, ClusterSettings cluster) {
         return Stream.of(
                         Stream.of(cluster.databaseSettings().replicationRole()),
                         cluster.allRoles().stream().map(RoleSpec::name).filter(MetricsSpec.ROLE.name()::equals),

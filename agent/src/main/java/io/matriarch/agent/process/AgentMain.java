@@ -7,6 +7,7 @@ import io.matriarch.agent.exporter.PoolerExporter;
 import io.matriarch.agent.extension.ExtensionInstaller;
 import io.matriarch.agent.identity.IdentityGuard;
 import io.matriarch.agent.inspection.InspectionSocket;
+import io.matriarch.agent.logical.LinkHost;
 import io.matriarch.agent.logs.LogRotator;
 import io.matriarch.agent.logs.LogShipper;
 import io.matriarch.agent.postgres.IntegrityWork;
@@ -234,6 +235,7 @@ public final class AgentMain {
                             etcd,
                             new Callbacks(callbacks::call),
                             conditions),
+                    new LinkHost(home, account, waiting),
                     home.data().resolve("pg_wal"),
                     buildId(),
                     ticker,

@@ -6,6 +6,8 @@ import io.matriarch.agent.drain.DrainWorker;
 import io.matriarch.agent.exporter.TableExporter;
 import io.matriarch.agent.host.HostShutdown;
 import io.matriarch.agent.identity.IdentityGuard;
+import io.matriarch.agent.logical.LinkHost;
+import io.matriarch.agent.logical.LinkWorker;
 import io.matriarch.agent.postgres.Backups;
 import io.matriarch.agent.postgres.IntegrityWork;
 import io.matriarch.agent.postgres.PostgresServer;
@@ -76,6 +78,7 @@ final class AgentProcess {
     private final WatchdogClient watchdog;
     private final IdentityGuard identity;
     private final SideFeatures sideFeatures;
+    private final LinkHost linkHost;
     private final Path walDirectory;
     private final String build;
     private final Ticker ticker;
@@ -103,6 +106,7 @@ final class AgentProcess {
             WatchdogClient watchdog,
             IdentityGuard identity,
             SideFeatures sideFeatures,
+            LinkHost linkHost,
             Path walDirectory,
             String build,
             Ticker ticker,
@@ -116,6 +120,7 @@ final class AgentProcess {
         this.watchdog = watchdog;
         this.identity = identity;
         this.sideFeatures = sideFeatures;
+        this.linkHost = linkHost;
         this.walDirectory = walDirectory;
         this.build = build;
         this.ticker = ticker;
@@ -139,8 +144,9 @@ final class AgentProcess {
         var decider =
                 lease.caller().map(etcd -> new DeciderThread(config, etcd, ticker, clock, inputs::order, failures));
         var orchestrators = new CompletableFuture<ControlServer>();
+        var links = new LinkWorker(linkHost, report -> orchestrators.join().broadcast(new FromAgent.Linked(report)));
         var upgrades = new UpgradeWorker(
-                server.upgrade(), message -> orchestrators.join().broadcast(message));
+                server.upgrade(), message -> orchestrators.join().broadcast(message), links::endAll);
         var integrity = backups.integrity()
                 .map(work -> new IntegrityLink(
                         work, config, (channel, message) -> orchestrators.join().send(channel, message)));
@@ -166,6 +172,8 @@ final class AgentProcess {
                     failures.isolate("the integrity checks", () -> integrity.ifPresent(link -> link.receive(input)));
                     if (input instanceof Input.Received(var _, ToAgent.Upgrade(var message))) {
                         upgrades.receive(message);
+                    } else if (input instanceof Input.Received(var _, ToAgent.Links orders)) {
+                        failures.isolate("the logical links", () -> links.receive(orders));
                     } else if (input instanceof Input.Received(var _, ToAgent.Drain(var order))) {
                         drains.receive(order);
                     } else if (input instanceof Input.Received(var channel, ToAgent.Reconnect(var question))) {
@@ -215,6 +223,7 @@ final class AgentProcess {
                         failures.isolate("the REST port", port::snapshotChanged);
                         considerSideFeatures(state, sidecars, drains, failures);
                         failures.isolate("the major upgrade", () -> upgrades.consider(state));
+                        failures.isolate("the logical links", () -> links.consider(LinkFacts.of(state)));
                         failures.isolate("the login probe", () -> logins.consider(state));
                         failures.isolate("the check of the primary's port", () -> primaryPort.consider(state));
                         failures.isolate(

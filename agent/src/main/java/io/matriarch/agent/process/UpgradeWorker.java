@@ -20,6 +20,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,6 +45,7 @@ final class UpgradeWorker {
 
     private final UpgradeSteps steps;
     private final Consumer<FromAgent> tell;
+    private final BooleanSupplier endLinks;
     private final Duration chunkTimeout;
 
     /** An orchestrator repeats its order every few seconds, which shows that it is there. */
@@ -58,11 +60,13 @@ final class UpgradeWorker {
     private @Nullable Answer answer;
     private boolean interrupted;
 
-    UpgradeWorker(UpgradeSteps steps, Consumer<FromAgent> tell) {
-        this(steps, tell, CHUNK_TIMEOUT);
+    /** @param endLinks returns once no logical link uses the data directory; false if one still does */
+    UpgradeWorker(UpgradeSteps steps, Consumer<FromAgent> tell, BooleanSupplier endLinks) {
+        this(steps, tell, endLinks, CHUNK_TIMEOUT);
     }
 
-    UpgradeWorker(UpgradeSteps steps, Consumer<FromAgent> tell, Duration chunkTimeout) {
+    UpgradeWorker(UpgradeSteps steps, Consumer<FromAgent> tell, BooleanSupplier endLinks, Duration chunkTimeout) {
+        this.endLinks = endLinks;
         this.chunkTimeout = chunkTimeout;
         this.steps = steps;
         this.tell = tell;
@@ -177,6 +181,9 @@ final class UpgradeWorker {
 
     private StepResult run(Order next, AgentConfig config) {
         LOG.info("major upgrade: starting {}", next.step().word());
+        if (next.step().needsStoppedServer() && !endLinks.getAsBoolean()) {
+            return StepResult.failed(next.step(), "a logical link does not end");
+        }
         try {
             return steps.run(next, ServerSettings.of(config), offset -> fetch(next, config.instance(), offset));
         } catch (RuntimeException bug) {

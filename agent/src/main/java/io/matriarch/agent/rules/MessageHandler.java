@@ -53,6 +53,8 @@ public final class MessageHandler {
             case ToAgent.Reload() -> ServerTasks.requestReconfigure(step);
             // The shell hands it to the UpgradeWorker.
             case ToAgent.Upgrade _ -> {}
+            // The shell hands it to the LinkWorker.
+            case ToAgent.Links _ -> {}
             // The shell hands them to the IntegrityLink.
             case ToAgent.Jobs _, ToAgent.ReadCatalog _, ToAgent.Reconnect _ -> {}
             // The shell hands it to the DrainWorker.

@@ -350,6 +350,11 @@ public final class Sql implements AutoCloseable {
         }
     }
 
+    /** A connection of the caller's own, which takes no fallback. */
+    public static Connection open(Target target) throws SQLException {
+        return connectByName(target);
+    }
+
     /** A name that is stored in another encoding than UTF-8 is looked up, and sent as it is stored. */
     private static Connection connectByName(Target target) throws SQLException {
         try {

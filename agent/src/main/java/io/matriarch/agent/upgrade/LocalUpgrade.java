@@ -4,6 +4,10 @@ import io.matriarch.agent.config.Configuration;
 import io.matriarch.agent.config.InheritedConfiguration;
 import io.matriarch.agent.directory.Tablespaces;
 import io.matriarch.agent.directory.WalVolume;
+import io.matriarch.agent.logical.Fallback;
+import io.matriarch.agent.logical.LinkHost;
+import io.matriarch.agent.logical.PrivateServer;
+import io.matriarch.agent.logical.UpgradedPrimary;
 import io.matriarch.agent.postgres.PostgresServer;
 import io.matriarch.agent.postgres.Quoting;
 import io.matriarch.agent.postgres.ServerSettings;
@@ -19,6 +23,7 @@ import io.matriarch.protocol.spec.DefaultParameters;
 import io.matriarch.protocol.spec.NamedSetting;
 import io.matriarch.protocol.upgrade.StepResult;
 import io.matriarch.protocol.upgrade.UpgradeMessage;
+import io.matriarch.protocol.upgrade.UpgradeStep;
 import io.matriarch.protocol.upgrade.UpgradedData;
 import java.io.IOException;
 import java.io.InputStream;
@@ -30,6 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /** The steps of a major upgrade on this machine (docs/major-upgrade.md). */
 public final class LocalUpgrade implements UpgradeSteps {
@@ -96,6 +102,9 @@ public final class LocalUpgrade implements UpgradeSteps {
             if (!order.step().needsStoppedServer()) {
                 return step.run(archive);
             }
+            if (order.step() != UpgradeStep.OPEN && order.step() != UpgradeStep.FORCE) {
+                new PrivateServer(linkHost()).end(order.step() != UpgradeStep.DISCARD);
+            }
             step.directories.endArchiving();
             step.directories.requireStopped();
             step.directories.endPrograms();
@@ -108,6 +117,10 @@ public final class LocalUpgrade implements UpgradeSteps {
             var why = failure.getClass() == IOException.class ? failure.getMessage() : failure.toString();
             return StepResult.failed(order.step(), String.valueOf(why));
         }
+    }
+
+    private LinkHost linkHost() {
+        return new LinkHost(home, account, waiting);
     }
 
     private final class Step {
@@ -127,14 +140,20 @@ public final class LocalUpgrade implements UpgradeSteps {
         StepResult run(Source archive) throws IOException {
             return switch (order.step()) {
                 case CHECK -> check();
-                case REHEARSE ->
-                    rehearsal().rehearse(serverSockets(), order.upgrade().value(), order.trustedRoles());
+                case REHEARSE -> rehearse();
                 case UPGRADE -> upgrade();
                 case VERIFY -> verify(archive);
                 case LINK -> link(archive);
                 case DISCARD -> discard();
                 case UNDO -> undo();
                 case SET_ASIDE -> setAside();
+                case SERVE -> serve();
+                case RETURN -> done();
+                case OPEN, FORCE ->
+                    StepResult.done(
+                            order.step(),
+                            new Fallback(linkHost(), order.upgrade(), settings, order.from())
+                                    .end(order.step() == UpgradeStep.OPEN));
                 case ANALYZE -> analyze();
                 case EXTENSIONS -> updateExtensions();
                 case CLEAN -> clean();
@@ -166,6 +185,34 @@ public final class LocalUpgrade implements UpgradeSteps {
             }
         }
 
+        private StepResult rehearse() throws IOException {
+            var notes = order.reversible() ? primary(queries.targets()).check(order.to()) : List.<String>of();
+            return rehearsal().rehearse(serverSockets(), order.upgrade().value(), order.trustedRoles(), notes);
+        }
+
+        private UpgradedPrimary primary(Function<String, Sql.Target> targets) {
+            return new UpgradedPrimary(linkHost(), order.upgrade(), settings, targets);
+        }
+
+        /** The slots have to exist before the first client writes. The check of the linked files covers this start too. */
+        private void publish(UpgradePrograms programs) throws IOException {
+            var socket = ServerFiles.socket(programs.sockets(), UpgradePrograms.PORT);
+            var options = SuperuserSession.CATALOG_ONLY + SuperuserSession.ofVersionIn(directories.fresh());
+            programs.startFresh();
+            try {
+                primary(database -> Sql.Target.copy(settings, socket, database, options)
+                                .withoutFallbacks())
+                        .publish(order.to());
+            } finally {
+                programs.stopFresh();
+            }
+        }
+
+        private StepResult serve() throws IOException {
+            primary(queries.targets()).serve(order.to());
+            return StepResult.failed(order.step(), "the private server has ended before the fallback had caught up");
+        }
+
         private StepResult upgrade() throws IOException {
             if (Files.exists(directories.old())) {
                 throw new IOException("the agent was restarted during the step");
@@ -185,6 +232,10 @@ public final class LocalUpgrade implements UpgradeSteps {
                     order.to() >= FIRST_KEEPING_STATISTICS && code.readsStatistics(),
                     directories.jobs(),
                     UpgradeLockTable.of(name -> last.settings().getOrDefault(name, 0)));
+            if (order.reversible()) {
+                publish(programs);
+            }
+            programs.restoreLimits();
             requireNoTransactionSince(before, programs);
             var notes = requireUnchangedLinks();
             var archive = directories.archive();
@@ -417,6 +468,9 @@ public final class LocalUpgrade implements UpgradeSteps {
 
         /** One that fails does not keep the others from being updated. */
         private StepResult updateExtensions() throws IOException {
+            if (order.reversible()) {
+                primary(queries.targets()).unpublish();
+            }
             var notes = new ArrayList<>(new UpgradeSubscriptions(queries, order.from()).notesAfter());
             var failures = new ArrayList<String>();
             for (var database : queries.databases()) {
@@ -438,6 +492,7 @@ public final class LocalUpgrade implements UpgradeSteps {
 
         private StepResult clean() throws IOException {
             directories.endPrograms();
+            files.deleteTree(linkHost().directory(order.upgrade()));
             if (directories.hasVersion(order.to())) {
                 directories.delete(directories.old());
             }

@@ -7,6 +7,7 @@ import io.matriarch.agent.directory.DataLayout;
 import io.matriarch.agent.directory.Tablespaces;
 import io.matriarch.agent.postmaster.Programs;
 import io.matriarch.agent.sql.SuperuserSession;
+import io.matriarch.agent.sql.UpgradeErrors;
 import io.matriarch.agent.system.AgentSession;
 import io.matriarch.agent.system.OsAccount;
 import io.matriarch.agent.system.ProgramRunner;
@@ -121,14 +122,13 @@ final class UpgradePrograms {
     void startOld() throws IOException {
         Files.writeString(directories.work().resolve("pg_hba.conf"), "local all all trust\n");
         Files.writeString(directories.work().resolve("pg_ident.conf"), "");
-        var socketDirectory = "'" + sockets.toString().replace("'", "'\\''") + "'";
         var log = directories.work().resolve("old-server.log");
         try {
             controlOld(
                     "start",
                     "--log=" + log,
                     "--options=-b -p %d -k %s -c listen_addresses= -c shared_buffers=32MB -c huge_pages=off -c max_slot_wal_keep_size=-1 %s"
-                            .formatted(PORT, socketDirectory, OLD_SERVER_OPTIONS));
+                            .formatted(PORT, quotedSockets(), OLD_SERVER_OPTIONS));
         } catch (IOException failed) {
             throw Files.exists(log)
                     ? new IOException(
@@ -166,8 +166,35 @@ final class UpgradePrograms {
             options.add("--no-statistics");
         }
         pgUpgrade(directories.old(), options);
-        // Standbys take their least max_worker_processes and max_locks_per_transaction from pg_control.
-        // Single-user mode puts the configured values back there, and starts no worker.
+    }
+
+    /** Starts the upgraded data on a private socket, before they are put in place. */
+    void startFresh() throws IOException {
+        var options = "--options=-p %d -k %s -c listen_addresses= -c autovacuum=off -c fsync=off -c %s"
+                .formatted(PORT, quotedSockets(), NO_BACKGROUND_WORKERS);
+        run(
+                "pg_ctl",
+                List.of(
+                        "--wait",
+                        "--pgdata=" + directories.fresh(),
+                        "--log=" + directories.work().resolve("new-server.log"),
+                        options,
+                        "start"));
+    }
+
+    void stopFresh() throws IOException {
+        run("pg_ctl", List.of("--wait", "--pgdata=" + directories.fresh(), "--mode=fast", "stop"));
+    }
+
+    private String quotedSockets() {
+        return "'" + sockets.toString().replace("'", "'\\''") + "'";
+    }
+
+    /**
+     * Standbys take their least max_worker_processes and max_locks_per_transaction from pg_control. Single-user mode puts the configured
+     * values back there, and starts no worker.
+     */
+    void restoreLimits() throws IOException {
         run(
                 "postgres",
                 List.of(

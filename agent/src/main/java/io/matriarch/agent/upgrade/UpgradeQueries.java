@@ -2,6 +2,7 @@ package io.matriarch.agent.upgrade;
 
 import io.matriarch.agent.config.Configuration;
 import io.matriarch.agent.sql.Sql;
+import io.matriarch.agent.sql.UpgradeErrors;
 import io.matriarch.core.time.Ticker;
 import java.io.IOException;
 import java.sql.Connection;

@@ -7,6 +7,7 @@ import io.matriarch.agent.directory.WalVolume;
 import io.matriarch.agent.postgres.MemberSettings;
 import io.matriarch.agent.postgres.Quoting;
 import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.agent.sql.UpgradeErrors;
 import io.matriarch.agent.system.ServerFiles;
 import io.matriarch.protocol.state.SitePair;
 import io.matriarch.protocol.upgrade.StepResult;
@@ -122,7 +123,8 @@ final class UpgradeRehearsal {
     }
 
     /** The dry run, on the primary. */
-    StepResult rehearse(Path serverSockets, String stamp, List<String> trusted) throws IOException {
+    StepResult rehearse(Path serverSockets, String stamp, List<String> trusted, List<String> earlierNotes)
+            throws IOException {
         directories.endPrograms();
         directories.delete(directories.fresh());
         directories.delete(directories.scratch());
@@ -159,6 +161,7 @@ final class UpgradeRehearsal {
         archiving.requireWorking(queries, old.running());
         var subscriptions = new UpgradeSubscriptions(queries, from);
         var notes = new ArrayList<>(subscriptions.notesBefore());
+        notes.addAll(earlierNotes);
         added.forEach((name, value) ->
                 notes.add("the new parameter %s will be %s on every member, unless pg_parameters sets it"
                         .formatted(name, value)));

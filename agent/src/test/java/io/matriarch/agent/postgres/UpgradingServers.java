@@ -77,7 +77,13 @@ public final class UpgradingServers implements AutoCloseable {
 
     public StepResult run(LocalServers.Animal member, UpgradeStep step) {
         var order = new UpgradeMessage.Order(
-                UPGRADE, new Epoch(1), step, from, TO, upgraded, Optional.of(new UpgradeConsent(trusted, false)));
+                UPGRADE,
+                new Epoch(1),
+                step,
+                from,
+                TO,
+                upgraded,
+                Optional.of(new UpgradeConsent(trusted, false, Optional.empty())));
         var result = member.server()
                 .upgrade()
                 .run(

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.agent.exporter.PoolerExporter;
 import io.matriarch.agent.extension.ExtensionInstaller;
 import io.matriarch.agent.identity.IdentityGuard;
+import io.matriarch.agent.logical.LinkHost;
 import io.matriarch.agent.logs.LogShipper;
 import io.matriarch.agent.pgbouncer.TestSidecars;
 import io.matriarch.agent.postgres.Backups;
 import io.matriarch.agent.postgres.IntegrityWork;
+import io.matriarch.agent.postgres.PostgresServer;
 import io.matriarch.agent.postgres.PostgresServer.Outcome;
 import io.matriarch.agent.postgres.PostgresServer.Progress;
 import io.matriarch.agent.postgres.ServerSettings;
@@ -175,6 +177,10 @@ class AgentProcessTest {
                             space,
                             new Callbacks((_, _) -> {}),
                             conditions),
+                    new LinkHost(
+                            PostgresServer.Home.below(base, config(timings).instance(), List.of()),
+                            OsAccount.ofThisProcess(),
+                            new Waiting(ticker, Pause.real())),
                     base,
                     "build",
                     ticker,

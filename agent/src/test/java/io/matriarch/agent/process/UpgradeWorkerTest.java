@@ -39,7 +39,7 @@ final class UpgradeWorkerTest {
     private final AtomicInteger fetches = new AtomicInteger();
     private final AgentWorld world =
             new AgentWorld().stopped(AgentWorld.directory(true, true)).attached();
-    private final UpgradeWorker worker = new UpgradeWorker(new Steps(), this::hear, Duration.ofMillis(1));
+    private final UpgradeWorker worker = new UpgradeWorker(new Steps(), this::hear, () -> true, Duration.ofMillis(1));
     private volatile boolean awaitsLinking;
     private IntConsumer onFetch = _ -> {};
 

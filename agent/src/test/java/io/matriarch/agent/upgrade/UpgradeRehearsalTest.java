@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.matriarch.agent.config.InheritedConfiguration;
 import io.matriarch.agent.server.LocalServers;
+import io.matriarch.agent.sql.UpgradeErrors;
 import io.matriarch.agent.system.OsAccount;
 import io.matriarch.agent.system.ProgramRunner;
 import io.matriarch.agent.system.Waiting;

@@ -26,6 +26,7 @@ import io.matriarch.app.cli.job.CheckCommand;
 import io.matriarch.app.cli.job.DrillCommand;
 import io.matriarch.app.cli.journal.AuditCommand;
 import io.matriarch.app.cli.journal.JournalCommand;
+import io.matriarch.app.cli.logical.ImportCommand;
 import io.matriarch.app.cli.logs.LogsCommand;
 import io.matriarch.app.cli.operation.AbortCommand;
 import io.matriarch.app.cli.operation.OperationsCommand;
@@ -168,6 +169,7 @@ public final class Main implements Runnable {
             new SwitchoverCommand(shell),
             new FailoverCommand(shell),
             SiteCommand.withSubcommands(shell),
+            ImportCommand.withSubcommands(shell),
             HostCommand.withSubcommands(shell),
             new PauseCommand(shell),
             new ResumeCommand(shell),

@@ -15,6 +15,7 @@ import io.matriarch.core.job.JobDecider;
 import io.matriarch.core.leadership.FirstWrite;
 import io.matriarch.core.leadership.LeaderDecider;
 import io.matriarch.core.leadership.PauseDecider;
+import io.matriarch.core.logical.ImportDecider;
 import io.matriarch.core.observation.Observations;
 import io.matriarch.core.plan.Guards;
 import io.matriarch.core.rollout.RestartPlanner;
@@ -153,6 +154,7 @@ public final class ClusterDecider {
                     ClusterCommand.AbortRestart _,
                     ClusterCommand.Unsupported _,
                     ClusterCommand.UpgradeMajor _,
+                    ClusterCommand.ImportDatabase _,
                     ClusterCommand.Rotate _,
                     ClusterCommand.Site _,
                     ClusterCommand.Abort _ -> Optional.empty();
@@ -195,6 +197,7 @@ public final class ClusterDecider {
             case ClusterCommand.Unsupported c -> accepted(new CommandRefused(c.name(), "unsupported", c.reason(), now));
             case ClusterCommand.Reinit c -> tasks().reinit(c.instance());
             case ClusterCommand.UpgradeMajor c -> MajorUpgradeDecider.decide(context, RULES, c.request());
+            case ClusterCommand.ImportDatabase c -> new ImportDecider(context, c.request()).decide();
             case ClusterCommand.Backup c -> StanzaTakeover.of(state, c, tasks().backup(c.type()), now);
             case ClusterCommand.Restore c -> tasks().restore(c);
             case ClusterCommand.StartJob c -> new JobDecider(context, c).decide();

@@ -23,6 +23,7 @@ import io.matriarch.core.leadership.ClosedPrimarySwitchover;
 import io.matriarch.core.leadership.DamagedPrimary;
 import io.matriarch.core.leadership.FirstWrite;
 import io.matriarch.core.leadership.Promotion;
+import io.matriarch.core.logical.ImportProgress;
 import io.matriarch.core.observation.LeaderWatch.LeaderKey;
 import io.matriarch.core.observation.Observations;
 import io.matriarch.core.observation.Timings;
@@ -115,6 +116,10 @@ public final class ClusterReactions {
         var expired = RotationProgress.expired(context).or(() -> RolloutOperation.expired(context));
         if (expired.isPresent()) {
             return new Reaction(List.of(expired.get()), reaction.needs());
+        }
+        var imports = ImportProgress.events(context);
+        if (!imports.isEmpty()) {
+            return new Reaction(imports, reaction.needs());
         }
         return !ClusterCondition.hasStablePrimary(state)
                 ? new Reaction(IntegrityProgress.ofJobs(context), reaction.needs())

@@ -98,7 +98,8 @@ public record ClusterView(
         return live.map(inputs -> DecisionContext.preview(
                         state,
                         RecordedObservations.restore(
-                                inputs.observed(), inputs.clients().orElseGet(TreeMap::new), backups),
+                                        inputs.observed(), inputs.clients().orElseGet(TreeMap::new), backups)
+                                .withLinks(inputs.links().orElse(List.of())),
                         inputs.at()))
                 .orElseGet(() -> DecisionContext.preview(state, Observations.none(now), now));
     }

@@ -1,6 +1,7 @@
 package io.matriarch.core.cluster;
 
 import io.matriarch.core.cluster.ClusterView.Row;
+import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.disk.DiskFullSwitchover;
 import io.matriarch.core.journal.JournalRecovery;
 import io.matriarch.core.observation.NodeView;
@@ -10,6 +11,7 @@ import io.matriarch.core.observation.StoredStandbys;
 import io.matriarch.core.observation.Streaming;
 import io.matriarch.core.observation.Timings;
 import io.matriarch.core.observation.Versions;
+import io.matriarch.core.upgrade.WayBack;
 import io.matriarch.protocol.backup.ArchiveHealth;
 import io.matriarch.protocol.backup.ArchiveReport;
 import io.matriarch.protocol.catalog.CatalogReport;
@@ -89,6 +91,8 @@ public final class InstanceRows {
     private static Row row(ClusterState state, Observations observed, InstanceState instance) {
         var node = observed.node(instance.id());
         var leads = state.isLedBy(instance.id());
+        var wayBack = WayBack.of(
+                DecisionContext.preview(state, observed, node.reportedAt().orElse(observed.startedAt())));
         return new Row(
                 instance.id(),
                 instance.spec().address(),
@@ -124,7 +128,10 @@ public final class InstanceRows {
                                                                 JournalRecovery.beforeBootstrap(state, observed, at))
                                                         .orElse("")
                                                 : "",
-                                        note(state, node).orElseGet(() -> roleNote(state, instance)),
+                                        wayBack.filter(back -> back.fallback().equals(instance.id()))
+                                                .map(WayBack::words)
+                                                .orElseGet(() ->
+                                                        note(state, node).orElseGet(() -> roleNote(state, instance))),
                                         leads ? withoutData(state, observed, node) : "")
                                 .filter(words -> !words.isEmpty())
                                 .collect(Collectors.joining("; ")))

@@ -43,7 +43,8 @@ public record LiveInputs(
         Optional<SortedMap<InstanceId, ClientsReport>> clients,
         Optional<SortedMap<InstanceId, HostAge>> ages,
         Optional<SortedMap<InstanceId, List<Condition>>> reported,
-        Optional<Absences> absences) {
+        Optional<Absences> absences,
+        Optional<List<Observations.SeenLink>> links) {
 
     public LiveInputs {
         replication = List.copyOf(replication);
@@ -92,7 +93,11 @@ public record LiveInputs(
                 Optional.of(clients),
                 Optional.of(ages),
                 Optional.of(reported),
-                Absences.of(DecisionContext.preview(state, observations, now)));
+                Absences.of(DecisionContext.preview(state, observations, now)),
+                Optional.of(observations.links().stream()
+                                .filter(seen -> seen.isValidAt(now))
+                                .toList())
+                        .filter(some -> !some.isEmpty()));
     }
 
     private static Stream<String> faults(AgentReport report) {

@@ -8,6 +8,7 @@ import io.matriarch.core.plan.Planner;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.command.CommandRequest;
 import io.matriarch.protocol.command.Refusal;
+import io.matriarch.protocol.logical.ImportRequest;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
 import java.util.List;
 import java.util.Optional;
@@ -61,6 +62,7 @@ public record PlannedDecision(
 
     /** It is recorded in the journal, and its answer is that of a dry run all the same. */
     private static boolean isRehearsal(ClusterCommand command) {
-        return command instanceof ClusterCommand.UpgradeMajor(UpgradeRequest.Start start, var _) && start.dryRun();
+        return (command instanceof ClusterCommand.UpgradeMajor(UpgradeRequest.Start start, var _) && start.dryRun())
+                || (command instanceof ClusterCommand.ImportDatabase(ImportRequest.Start(var plan)) && plan.dryRun());
     }
 }

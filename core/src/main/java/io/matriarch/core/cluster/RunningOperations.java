@@ -17,6 +17,7 @@ import io.matriarch.core.job.JobOperation;
 import io.matriarch.core.journal.OutdatedJournalOperation;
 import io.matriarch.core.leadership.LeaderChangeOperation;
 import io.matriarch.core.leadership.PendingFailover;
+import io.matriarch.core.logical.ImportOperation;
 import io.matriarch.core.observation.Observations;
 import io.matriarch.core.replication.CommitWait;
 import io.matriarch.core.rollout.RolloutOperation;
@@ -54,6 +55,7 @@ public final class RunningOperations {
             PendingFailover::in,
             CommitWait::in,
             JobOperation::in,
+            ImportOperation::in,
             HostOperation::in,
             ScheduledOperation::in);
 

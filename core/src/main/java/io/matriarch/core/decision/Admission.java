@@ -49,6 +49,9 @@ public enum Admission {
         /** No operation, but a pause in which agents carry nothing out. A command that changes nothing is not refused for it. */
         HANDS_OFF,
         ETCD_MOVE,
+        /** A database is being imported. */
+        IMPORT,
+
         /** A host is out of service. */
         HOST
     }
@@ -78,6 +81,7 @@ public enum Admission {
             case UPGRADE_ENDED -> duringUpgradeEnded(requested, onSameInstance);
             case OUTDATED_JOURNAL -> duringOutdatedJournal(requested);
             case CLUSTER_REMOVAL -> duringClusterRemoval(requested);
+            case IMPORT -> duringImport(requested);
             case HOST -> duringHostWork(requested, onSameInstance);
             case ETCD_MOVE -> duringEtcdMove(requested);
             case HANDS_OFF -> duringHandsOff(requested);
@@ -92,6 +96,7 @@ public enum Admission {
             case APPLY, ADD_INSTANCE, REMOVE_CLUSTER, ADOPT, PAUSE, RESUME -> ALLOWED;
             case NOTE, RECORD, ABORT, UPGRADE_DECISION -> ALLOWED;
             case SITE_SWITCH, MOVE_ETCD -> BUSY;
+            case IMPORT -> BUSY;
         };
     }
 
@@ -105,6 +110,7 @@ public enum Admission {
             case PAUSE, RESUME, NOTE, RECORD, ABORT, UPGRADE_DECISION, ROTATE -> ALLOWED;
             case SITE_SWITCH -> BUSY;
             case MOVE_ETCD -> ALLOWED;
+            case IMPORT -> ALLOWED;
         };
     }
 
@@ -120,6 +126,7 @@ public enum Admission {
             case PAUSE, RESUME, NOTE, RECORD, ABORT, UPGRADE_DECISION, ROTATE -> ALLOWED;
             case SITE_SWITCH -> SUPERSEDES;
             case MOVE_ETCD -> ALLOWED;
+            case IMPORT -> ALLOWED;
         };
     }
 
@@ -133,6 +140,7 @@ public enum Admission {
             case RESUME, NOTE, RECORD, ABORT, UPGRADE_DECISION, ROTATE -> ALLOWED;
             case SITE_SWITCH -> BUSY;
             case MOVE_ETCD -> ALLOWED;
+            case IMPORT -> BUSY;
         };
     }
 
@@ -147,6 +155,7 @@ public enum Admission {
                 ALLOWED;
             case SITE_SWITCH -> BUSY;
             case MOVE_ETCD -> ALLOWED;
+            case IMPORT -> ALLOWED;
         };
     }
 
@@ -159,6 +168,7 @@ public enum Admission {
             case RESTART_OR_REINIT, ROLLING_RESTART, NOTE, RECORD, DUE, ABORT, UPGRADE_DECISION -> ALLOWED;
             case BACKUP, JOB, RESTORE, ROTATE -> ALLOWED;
             case SITE_SWITCH, MOVE_ETCD -> ALLOWED;
+            case IMPORT -> ALLOWED;
         };
     }
 
@@ -171,6 +181,7 @@ public enum Admission {
             case PAUSE, RESUME, NOTE, RECORD, ABORT, UPGRADE_DECISION, ROTATE -> ALLOWED;
             case SITE_SWITCH -> BUSY;
             case MOVE_ETCD -> ALLOWED;
+            case IMPORT -> ALLOWED;
         };
     }
 
@@ -183,6 +194,7 @@ public enum Admission {
             case UPGRADE_DECISION, BACKUP, JOB, RESTORE, ROTATE -> ALLOWED;
             case SITE_SWITCH -> BUSY;
             case MOVE_ETCD -> ALLOWED;
+            case IMPORT -> ALLOWED;
         };
     }
 
@@ -195,6 +207,7 @@ public enum Admission {
             case UPGRADE_DECISION, BACKUP, JOB, RESTORE -> ALLOWED;
             case SITE_SWITCH -> BUSY;
             case MOVE_ETCD -> ALLOWED;
+            case IMPORT -> ALLOWED;
         };
     }
 
@@ -206,6 +219,7 @@ public enum Admission {
             case HANDS_OFF, RESTART_OR_REINIT, ROLLING_RESTART, NOTE, RECORD, DUE, UPGRADE -> BUSY;
             case UPGRADE_DECISION, BACKUP, JOB, RESTORE, ROTATE -> BUSY;
             case SITE_SWITCH, MOVE_ETCD -> BUSY;
+            case IMPORT -> BUSY;
         };
     }
 
@@ -217,6 +231,7 @@ public enum Admission {
             case PAUSE, RESUME, RESTART_OR_REINIT, NOTE, RECORD, ABORT, UPGRADE_DECISION -> ALLOWED;
             case BACKUP, JOB, RESTORE, ROTATE -> ALLOWED;
             case SITE_SWITCH, MOVE_ETCD -> BUSY;
+            case IMPORT -> BUSY;
         };
     }
 
@@ -227,6 +242,7 @@ public enum Admission {
             case FAILOVER, PAUSE, RESUME, RESTART_OR_REINIT, NOTE, RECORD, ABORT -> ALLOWED;
             case UPGRADE_DECISION, BACKUP, JOB, RESTORE, ROTATE -> ALLOWED;
             case SITE_SWITCH, MOVE_ETCD -> BUSY;
+            case IMPORT -> BUSY;
         };
     }
 
@@ -238,6 +254,7 @@ public enum Admission {
             case PAUSE, HANDS_OFF, RESUME, RESTART_OR_REINIT, ROLLING_RESTART, NOTE, RECORD -> BUSY;
             case DUE, UPGRADE, BACKUP, JOB, RESTORE, ROTATE -> BUSY;
             case SITE_SWITCH, MOVE_ETCD -> BUSY;
+            case IMPORT -> BUSY;
         };
     }
 
@@ -249,6 +266,7 @@ public enum Admission {
             case FAILOVER, PAUSE, HANDS_OFF, RESUME, ROLLING_RESTART, NOTE, RECORD -> ALLOWED;
             case DUE, ABORT, UPGRADE_DECISION, BACKUP, JOB, ROTATE -> ALLOWED;
             case SITE_SWITCH, MOVE_ETCD -> BUSY;
+            case IMPORT -> BUSY;
         };
     }
 
@@ -261,6 +279,7 @@ public enum Admission {
             case FAILOVER, PAUSE, HANDS_OFF, RESUME, ROLLING_RESTART, NOTE, RECORD -> ALLOWED;
             case DUE, ABORT, UPGRADE_DECISION, BACKUP, JOB, ROTATE -> ALLOWED;
             case SITE_SWITCH, MOVE_ETCD -> BUSY;
+            case IMPORT -> BUSY;
         };
     }
 
@@ -272,6 +291,7 @@ public enum Admission {
             case HANDS_OFF, RESUME, RESTART_OR_REINIT, ROLLING_RESTART, NOTE, RECORD, DUE -> NOT_READY;
             case UPGRADE, UPGRADE_DECISION, BACKUP, JOB, RESTORE, ROTATE -> NOT_READY;
             case SITE_SWITCH, MOVE_ETCD -> NOT_READY;
+            case IMPORT -> NOT_READY;
         };
     }
 
@@ -283,6 +303,7 @@ public enum Admission {
             case PAUSE, HANDS_OFF, RESUME, RESTART_OR_REINIT, ROLLING_RESTART, NOTE, RECORD -> NOT_READY;
             case DUE, UPGRADE, UPGRADE_DECISION, BACKUP, JOB, RESTORE, ROTATE -> NOT_READY;
             case SITE_SWITCH, MOVE_ETCD -> NOT_READY;
+            case IMPORT -> NOT_READY;
         };
     }
 
@@ -293,6 +314,16 @@ public enum Admission {
             case PAUSE, HANDS_OFF, RESTART_OR_REINIT, ROLLING_RESTART, NOTE, DUE -> NOT_READY;
             case UPGRADE, UPGRADE_DECISION, BACKUP, JOB, RESTORE, ROTATE -> NOT_READY;
             case SITE_SWITCH, MOVE_ETCD -> NOT_READY;
+            case IMPORT -> NOT_READY;
+        };
+    }
+
+    private static Admission duringImport(Requested requested) {
+        return switch (requested) {
+            case RELEASE, UPGRADE, RESTORE, SITE_SWITCH, REMOVE_CLUSTER -> BUSY;
+            case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, ADOPT, SWITCHOVER, FAILOVER, PAUSE, HANDS_OFF -> ALLOWED;
+            case RESUME, RESTART_OR_REINIT, ROLLING_RESTART, NOTE, RECORD, DUE, ABORT -> ALLOWED;
+            case UPGRADE_DECISION, BACKUP, JOB, ROTATE, MOVE_ETCD, IMPORT -> ALLOWED;
         };
     }
 
@@ -302,6 +333,7 @@ public enum Admission {
             case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, REMOVE_CLUSTER, ADOPT, SWITCHOVER, FAILOVER -> ALLOWED;
             case PAUSE, HANDS_OFF, RESUME, RESTART_OR_REINIT, ROLLING_RESTART, NOTE, RECORD, DUE -> ALLOWED;
             case ABORT, UPGRADE_DECISION, BACKUP, JOB, RESTORE, ROTATE, SITE_SWITCH, MOVE_ETCD -> ALLOWED;
+            case IMPORT -> ALLOWED;
         };
     }
 
@@ -311,6 +343,7 @@ public enum Admission {
             case RESTART_OR_REINIT, JOB, RESTORE -> onSameInstance ? BUSY : ALLOWED;
             case APPLY, ADD_INSTANCE, REMOVE_INSTANCE, REMOVE_CLUSTER, ADOPT, SWITCHOVER, FAILOVER, BACKUP -> ALLOWED;
             case PAUSE, RESUME, NOTE, RECORD, DUE, ABORT, UPGRADE_DECISION -> ALLOWED;
+            case IMPORT -> ALLOWED;
         };
     }
 }

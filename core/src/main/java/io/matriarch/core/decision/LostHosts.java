@@ -21,7 +21,6 @@ import io.matriarch.protocol.state.ClusterState;
 import io.matriarch.protocol.state.HostEligibility;
 import io.matriarch.protocol.state.Zones;
 import io.matriarch.protocol.upgrade.MajorUpgrade;
-import io.matriarch.protocol.upgrade.UpgradeStep;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -193,6 +192,6 @@ public final class LostHosts {
 
     /** Whether that member's last step has left the data directory of the old version in place. */
     public static boolean isUntouched(MajorUpgrade upgrade, InstanceId id) {
-        return upgrade.hasDone(id, UpgradeStep.VERIFY) || upgrade.hasDone(id, UpgradeStep.UNDO);
+        return upgrade.hasOldVersion(id);
     }
 }

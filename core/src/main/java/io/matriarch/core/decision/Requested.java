@@ -3,6 +3,7 @@ package io.matriarch.core.decision;
 import io.matriarch.protocol.command.ClusterCommand;
 import io.matriarch.protocol.host.HostRequest;
 import io.matriarch.protocol.host.HostWork;
+import io.matriarch.protocol.logical.ImportRequest;
 import io.matriarch.protocol.rollout.Maintenance;
 import io.matriarch.protocol.site.SiteRequest;
 import io.matriarch.protocol.upgrade.UpgradeRequest;
@@ -35,6 +36,9 @@ public enum Requested {
     /** A check, a drill or a branch. */
     JOB,
     ROTATE,
+
+    /** The start of an import. Its later commands count as a {@link #NOTE}. */
+    IMPORT,
     /** A planned switch of sites. Its later steps wait for the cluster themselves, and count as a {@link #NOTE}. */
     SITE_SWITCH,
     /** Needs no agent: a cancelled schedule, a recorded refusal, an order to end a session. */
@@ -61,6 +65,7 @@ public enum Requested {
             case ClusterCommand.Abort _ -> ABORT;
             case ClusterCommand.UpgradeMajor upgrade ->
                 upgrade.request() instanceof UpgradeRequest.Start ? UPGRADE : UPGRADE_DECISION;
+            case ClusterCommand.ImportDatabase(var request) -> request instanceof ImportRequest.Start ? IMPORT : NOTE;
             case ClusterCommand.Backup _ -> BACKUP;
             case ClusterCommand.Restore _ -> RESTORE;
             case ClusterCommand.StartJob _ -> JOB;

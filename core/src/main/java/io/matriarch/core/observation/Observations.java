@@ -3,6 +3,8 @@ package io.matriarch.core.observation;
 import io.matriarch.core.observation.LeaderWatch.LeaderKey;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
+import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.logical.LinkReport;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.spec.InstanceSpec;
 import io.matriarch.protocol.value.Withers;
@@ -16,6 +18,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * Everything that is known beside the journal. Volatile: a restarted orchestrator begins with nothing.
@@ -25,6 +28,7 @@ import java.util.function.UnaryOperator;
  * @param keySince since when it has said so
  * @param recordedEpoch the highest epoch that etcd was ever seen to have recorded
  * @param applied the last inventory that was applied since {@code startedAt}
+ * @param links the last report of each logical link from each member
  */
 @Withers
 public record Observations(
@@ -33,7 +37,8 @@ public record Observations(
         LeaderKey key,
         Instant keySince,
         Epoch recordedEpoch,
-        Optional<Applied> applied)
+        Optional<Applied> applied,
+        List<SeenLink> links)
         implements ObservationsBuilder.With {
 
     /** When an inventory was applied, and which instances it declares. */
@@ -43,6 +48,35 @@ public record Observations(
         }
     }
 
+    /** A report of a logical link, and when it arrived. */
+    public record SeenLink(InstanceId from, LinkReport report, Instant at) {
+
+        /** An agent reports every second. */
+        private static final Duration VALID_FOR = Duration.ofSeconds(15);
+
+        public boolean isValidAt(Instant now) {
+            return now.isBefore(at.plus(VALID_FOR));
+        }
+
+        private boolean isOf(OperationId link, InstanceId member) {
+            return from.equals(member) && report.link().equals(link);
+        }
+    }
+
+    /** What that member has lately reported of that link. */
+    public Optional<LinkReport> link(OperationId link, InstanceId member, Instant now) {
+        return links.stream()
+                .filter(seen -> seen.isOf(link, member) && seen.isValidAt(now))
+                .map(SeenLink::report)
+                .findFirst();
+    }
+
+    public Observations linked(InstanceId from, LinkReport report, Instant at) {
+        var others = links.stream().filter(seen -> !seen.isOf(report.link(), from) && seen.isValidAt(at));
+        return withLinks(
+                Stream.concat(others, Stream.of(new SeenLink(from, report, at))).toList());
+    }
+
     /** Before any inventory is applied. */
     public Observations(
             Instant startedAt,
@@ -50,7 +84,7 @@ public record Observations(
             LeaderKey key,
             Instant keySince,
             Epoch recordedEpoch) {
-        this(startedAt, nodes, key, keySince, recordedEpoch, Optional.empty());
+        this(startedAt, nodes, key, keySince, recordedEpoch, Optional.empty(), List.of());
     }
 
     /** Not changed once it is part of an instance, so the constructor need not copy it again for each report. */

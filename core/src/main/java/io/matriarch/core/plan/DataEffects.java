@@ -161,7 +161,9 @@ record DataEffects(PlanDraft plan) {
                 plan.events(MajorUpgradeStarted.class).forEach(started -> start(started.plan()));
             case UpgradeRequest.Confirm _ ->
                 plan.state().majorUpgrade().map(MajorUpgrade::plan).ifPresent(upgrade -> {
-                    plan.step("upgrade the fallback, if there is one, and delete the old data directories");
+                    plan.step(
+                            "%s the fallback, if there is one, and delete the old data directories",
+                            upgrade.reversible() ? "remove the link, update extensions, clone" : "upgrade");
                     upgrade.fallback().ifPresent(plan::runsAfterwards);
                     directories(
                             Optional.empty(),
@@ -197,6 +199,11 @@ record DataEffects(PlanDraft plan) {
                     "stops the whole cluster %s for pg_upgrade"
                             .formatted(plan.state().name()));
             upgrade.fallback().ifPresent(plan::stopsForGood);
+            if (upgrade.reversible()) {
+                plan.step("publish every table to the fallback, and compare the two once");
+                plan.clients(
+                        "the comparison locks a large or busy table against writes for a moment; any DDL closes the way back");
+            }
         }
         directories(
                 upgrade.fallback(),
@@ -205,6 +212,18 @@ record DataEffects(PlanDraft plan) {
 
     /** Before the new version has started, the same commands only cancel the upgrade, which loses nothing. */
     void rollback() {
+        if (plan.events(MajorUpgradeAdvanced.class).anyMatch(advanced -> advanced.phase() == UpgradePhase.COMPARING)) {
+            var upgrade = plan.state().majorUpgrade().orElseThrow().plan();
+            plan.step(
+                    "compare the fallback unless a comparison is valid, stop the primary, and wait for its last write");
+            plan.clients(
+                    "PgBouncer holds its clients until the fallback accepts writes, and other connections are closed");
+            plan.before.members(_ -> true).forEach(sessions()::drain);
+            directories(
+                    upgrade.fallback(),
+                    id -> directory(upgrade.to(), id, "is replaced; it is kept as *.upgrade-rolled-back-*"));
+            upgrade.fallback().ifPresent(plan::promote);
+        }
         if (plan.events(MajorUpgradeAdvanced.class)
                 .anyMatch(advanced -> advanced.phase() == UpgradePhase.ROLLING_BACK)) {
             var running = plan.state().majorUpgrade().orElseThrow();

@@ -6,6 +6,7 @@ import io.matriarch.core.decision.Decision;
 import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.decision.Harm;
 import io.matriarch.core.decision.Plan;
+import io.matriarch.core.logical.ImportOperation;
 import io.matriarch.core.replication.CommitWarning;
 import io.matriarch.core.rollout.MaintenanceDecider;
 import io.matriarch.protocol.activity.SessionOrder;
@@ -126,6 +127,7 @@ public final class Planner {
             case ClusterCommand.AbortRestart _ -> plan.step("end the rolling restart after its current step");
             case ClusterCommand.Unsupported c -> plan.step("record that %s is refused", c.name());
             case ClusterCommand.UpgradeMajor c -> data.upgrade(c.request());
+            case ClusterCommand.ImportDatabase c -> new ImportEffects(plan).of(c.request());
             case ClusterCommand.Backup c -> new BackupEffects(plan).backup(c);
             case ClusterCommand.Restore _ -> data.restore();
             case ClusterCommand.Rotate _ -> {
@@ -267,13 +269,14 @@ public final class Planner {
         decider.meantBy(plan.before, command)
                 .forEach(operation -> operation.endedBy(command).ifPresent(ending -> {
                     plan.step("end %s, which loses %s", operation.title(), ending.loses());
-                    if (command.force() && operation.force().isPresent()) {
+                    if (command.force() && operation.force().isPresent() && !(operation instanceof ImportOperation)) {
                         plan.loseCommits(
                                 operation.id() + " " + operation.progress().phase(),
                                 "what --force gives up: " + ending.loses());
                     }
                 }));
         members.removeAll();
+        new ImportEffects(plan).abort();
         plan.events(FailoverStarted.class).forEach(data::failover);
         data.rollback();
         handover();

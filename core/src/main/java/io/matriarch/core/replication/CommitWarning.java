@@ -43,7 +43,8 @@ public final class CommitWarning {
                             "while %s is the fallback there is one synchronous standby: if it or the primary is lost, commits wait until you confirm or roll back"
                                     ::formatted);
         }
-        if (event instanceof MajorUpgradeAdvanced advanced && advanced.phase() == UpgradePhase.ROLLING_BACK) {
+        if (event instanceof MajorUpgradeAdvanced advanced
+                && (advanced.phase() == UpgradePhase.ROLLING_BACK || advanced.phase() == UpgradePhase.COMPARING)) {
             return Optional.of(
                     strict
                             ? "commits wait from the start of the rollback until a synchronous standby has been cloned from the fallback"

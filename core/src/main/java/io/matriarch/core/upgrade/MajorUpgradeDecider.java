@@ -55,8 +55,8 @@ public final class MajorUpgradeDecider {
         return switch (request) {
             case UpgradeRequest.Start start -> upgrade.start(start);
             case UpgradeRequest.Confirm _ -> upgrade.whenUndecided(upgrade::confirm);
-            case UpgradeRequest.Rollback _ ->
-                upgrade.cancel().orElseGet(() -> upgrade.whenUndecided(upgrade::rollBack));
+            case UpgradeRequest.Rollback(var force) ->
+                upgrade.cancel().orElseGet(() -> upgrade.whenUndecided(running -> upgrade.rollBack(running, force)));
         };
     }
 
@@ -143,6 +143,9 @@ public final class MajorUpgradeDecider {
             reasons.add("%s runs PostgreSQL %s, and pg_upgrade cannot downgrade to %s"
                     .formatted(state.name(), plan.from(), plan.to()));
         }
+        if (plan.reversible() && request.noFallback()) {
+            reasons.add("--reversible needs a fallback");
+        }
         if (plan.fallback().isEmpty() && !request.noFallback()) {
             reasons.add("no standby can be kept as the fallback; add one, or upgrade with --no-fallback");
         }
@@ -216,15 +219,26 @@ public final class MajorUpgradeDecider {
             return notReady("no primary runs on PostgreSQL %s, so the fallback may have the only data"
                     .formatted(upgrade.plan().to()));
         }
+        var isCloned = upgrade.plan().reversible();
         var operation = isEarly ? upgrade.operation() : ids.next();
         var event = new UpgradeTransition(state, isEarly ? upgrade.phase() : UpgradePhase.CONFIRMING)
                 .as(operation)
-                .order(fallback, UpgradeStep.LINK)
-                .at(now, "confirmed" + (fallback.isEmpty() ? "" : "; upgrading the fallback " + fallback.getFirst()));
+                .order(fallback, isCloned ? UpgradeStep.DISCARD : UpgradeStep.LINK)
+                .at(
+                        now,
+                        "confirmed"
+                                + (fallback.isEmpty()
+                                        ? ""
+                                        : "; %s the fallback %s"
+                                                .formatted(isCloned ? "cloning" : "upgrading", fallback.getFirst())));
         return new Decision.Accepted(Optional.of(operation), List.of(event));
     }
 
-    private Decision rollBack(MajorUpgrade upgrade) {
+    private Decision rollBack(MajorUpgrade upgrade, boolean force) {
+        var wayBack = WayBack.of(context).filter(_ -> !force);
+        if (wayBack.isPresent()) {
+            return wayBack.get().start();
+        }
         var rollback = new UpgradeRollback(context, upgrade);
         return rollback.obstacle().map(this::notReady).orElseGet(() -> OperationEndings.accepted(rollback.start()));
     }

@@ -105,21 +105,31 @@ public final class MajorUpgradeProgress {
             case LINKING -> offline.linking();
             case STARTING -> offline.starting();
             case ABORTING -> offline.aborting();
+            case COMPARING -> wayBack().comparing();
+            case CATCHING_UP -> wayBack().catchingUp();
             case ROLLING_BACK -> new UpgradeRollback(context, upgrade).stopping();
             case RESTARTING ->
                 UpgradeRollback.wasStarted(upgrade)
                         ? new UpgradeRollback(context, upgrade).restarting()
                         : offline.restarting();
-            case ANALYZING -> orRejoin(() -> onLeader(UpgradeStep.ANALYZE, this::updateExtensions));
+            case ANALYZING ->
+                orRejoin(
+                        () -> onLeader(UpgradeStep.ANALYZE, plan.reversible() ? this::backUp : this::updateExtensions));
             case EXTENSIONS -> orRejoin(() -> onLeader(UpgradeStep.EXTENSIONS, this::backUp));
             case BACKUP -> orRejoin(this::afterBackup);
-            case UNCONFIRMED -> orRejoin(List::of);
+            case UNCONFIRMED ->
+                orRejoin(() -> WayBack.of(context).map(WayBack::closing).orElse(List.of()));
             case CLOSING ->
                 orRejoin(() -> FirstClone.awaitedBy(context, upgrade)
                         .map(FirstClone::events)
                         .orElse(List.of()));
-            case CONFIRMING -> orRejoin(this::confirming);
+            case CONFIRMING ->
+                orRejoin(() -> plan.reversible() ? onLeader(UpgradeStep.EXTENSIONS, _ -> confirming()) : confirming());
         };
+    }
+
+    private WayBack wayBack() {
+        return new WayBack(context, upgrade, plan.fallback().orElseThrow());
     }
 
     private List<ClusterEvent> checking() {
@@ -201,7 +211,10 @@ public final class MajorUpgradeProgress {
                         && MajorUpgradeDecider.obstacles(context, decider).isEmpty())
                 .map(upgrade -> new StandbyReaders(new Drain(context, upgrade.operation(), id), upgrade.since()))
                 .filter(readers -> !readers.areAwaited())
-                .map(StandbyReaders::ofPrimary);
+                .map(StandbyReaders::ofPrimary)
+                .or(() -> WayBack.of(context)
+                        .flatMap(WayBack::drain)
+                        .filter(drain -> drain.instance().equals(id)));
     }
 
     /** Whether a rehearsed upgrade waits for something else than its drain. It ends no reader meanwhile. */
@@ -243,7 +256,7 @@ public final class MajorUpgradeProgress {
                 : List.of(move(upgrade.phase())
                         .onlyOrdersOfHeld()
                         .order(List.of(leader), step)
-                        .at(now, "%s moves to the new primary %s".formatted(step.word(), leader)));
+                        .at(now, "%s on the primary %s".formatted(step.word(), leader)));
     }
 
     private List<ClusterEvent> updateExtensions(UnaryOperator<UpgradeTransition> noting) {
@@ -321,8 +334,11 @@ public final class MajorUpgradeProgress {
                 move(UpgradePhase.UNCONFIRMED)
                         .at(
                                 now,
-                                fallback.map(id -> "%s stays stopped on PostgreSQL %s as the fallback"
-                                                .formatted(id, plan.from()))
+                                fallback.map(id -> "%s %s on PostgreSQL %s as the fallback"
+                                                .formatted(
+                                                        id,
+                                                        plan.reversible() ? "follows the primary" : "stays stopped",
+                                                        plan.from()))
                                         .orElse("keeping the old data directories")),
                 new MajorUpgradeEnded(
                         upgrade.operation(),
@@ -343,10 +359,18 @@ public final class MajorUpgradeProgress {
                 .map(fallback -> fallback.membership() == Membership.JOINED
                         || (cannotRejoin(fallback.id()) && context.primaryServes()))
                 .orElse(true);
+        var failure = upgrade.result(state.leader().orElseThrow().instance(), UpgradeStep.EXTENSIONS)
+                .filter(_ -> plan.reversible())
+                .flatMap(StepResult::failure);
         return isBack
                 ? close(
-                        true,
-                        "the upgrade to PostgreSQL %s is confirmed".formatted(plan.to()) + inventoryAdvice(plan.to()))
+                        failure.isEmpty(),
+                        "the upgrade to PostgreSQL %s is confirmed%s"
+                                        .formatted(
+                                                plan.to(),
+                                                failure.map(", but %s"::formatted)
+                                                        .orElse(""))
+                                + inventoryAdvice(plan.to()))
                 : List.of();
     }
 

@@ -64,8 +64,9 @@ public record UpgradeOperation(DecisionContext context, MajorUpgrade upgrade) im
     public Admission.Stage stage() {
         return switch (upgrade.phase()) {
             case CHECKING, REHEARSING -> Admission.Stage.REHEARSAL;
-            case STOPPING, UPGRADING, LINKING, STARTING, ABORTING, ROLLING_BACK, RESTARTING -> Admission.Stage.OFFLINE;
-            case ANALYZING, EXTENSIONS, BACKUP, CONFIRMING -> Admission.Stage.AFTER_UPGRADE;
+            case STOPPING, UPGRADING, LINKING, STARTING, ABORTING, CATCHING_UP, ROLLING_BACK, RESTARTING ->
+                Admission.Stage.OFFLINE;
+            case ANALYZING, EXTENSIONS, BACKUP, COMPARING, CONFIRMING -> Admission.Stage.AFTER_UPGRADE;
             case UNCONFIRMED, CLOSING -> Admission.Stage.UPGRADE_ENDED;
         };
     }
@@ -120,6 +121,12 @@ public record UpgradeOperation(DecisionContext context, MajorUpgrade upgrade) im
                         "another primary is chosen, if that loses no commit");
             case ABORTING ->
                 lasting(orders("a member that has all WAL of the old version"), LostHosts.UPGRADE_START_TIMEOUT);
+            case COMPARING -> {
+                var usual = lasting(wayBack().waitsFor(), EXPECTED_ONLINE);
+                yield wayBack().drain().map(drain -> drain.shownIn(usual)).orElse(usual);
+            }
+            case CATCHING_UP ->
+                ending("the fallback to get the last writes", WayBack.CATCH_UP_TIMEOUT, "the rollback is cancelled");
             case ROLLING_BACK ->
                 ending(
                         MemberNames.names(context.members(
@@ -180,6 +187,14 @@ public record UpgradeOperation(DecisionContext context, MajorUpgrade upgrade) im
         if (isRollingBack()) {
             return rollback().cancel(Ending.BY_OPERATOR);
         }
+        var stays = "nothing; the cluster stays on PostgreSQL " + upgrade.plan().to();
+        if (upgrade.phase() == UpgradePhase.COMPARING) {
+            return Optional.of(new Ending(Optional.empty(), wayBack().refusing(Ending.BY_OPERATOR), stays));
+        }
+        if (upgrade.phase() == UpgradePhase.CATCHING_UP) {
+            return Optional.of(Ending.through(id(), wayBack().givingUp(Ending.BY_OPERATOR), stays))
+                    .filter(_ -> upgrade.failure().isEmpty());
+        }
         if (upgrade.phase() == UpgradePhase.CLOSING) {
             return endingCleanup("nothing").filter(_ -> !upgrade.awaitsFirstClone());
         }
@@ -207,7 +222,7 @@ public record UpgradeOperation(DecisionContext context, MajorUpgrade upgrade) im
         if (phase == UpgradePhase.ANALYZING) {
             steps.add("ANALYZE");
         }
-        if (phase != UpgradePhase.BACKUP) {
+        if (phase != UpgradePhase.BACKUP && !upgrade.plan().reversible()) {
             steps.add("ALTER EXTENSION ... UPDATE");
         }
         if (context.state().settings().sidecars().backups().isPresent()) {
@@ -229,7 +244,7 @@ public record UpgradeOperation(DecisionContext context, MajorUpgrade upgrade) im
             return Optional.empty();
         }
         return switch (upgrade.phase()) {
-            case CHECKING, REHEARSING, STOPPING, UPGRADING, LINKING -> Optional.empty();
+            case CHECKING, REHEARSING, STOPPING, UPGRADING, LINKING, COMPARING, CATCHING_UP -> Optional.empty();
             case ABORTING -> offline().forceAbort();
             case ROLLING_BACK, RESTARTING -> isRollingBack() ? rollback().force() : Optional.empty();
             case STARTING, ANALYZING, EXTENSIONS, BACKUP, UNCONFIRMED, CONFIRMING ->
@@ -290,15 +305,19 @@ public record UpgradeOperation(DecisionContext context, MajorUpgrade upgrade) im
             return List.of();
         }
         var line = "matriarch upgrade " + context.state().name();
+        var confirm = new Exit(
+                new ClusterCommand.UpgradeMajor(new UpgradeRequest.Confirm()),
+                line + " --confirm",
+                "the way back to PostgreSQL " + upgrade.plan().from());
+        var needsForce = WayBack.of(context).flatMap(WayBack::closure).isPresent();
         return List.of(
+                confirm,
                 new Exit(
-                        new ClusterCommand.UpgradeMajor(new UpgradeRequest.Confirm()),
-                        line + " --confirm",
-                        "the way back to PostgreSQL " + upgrade.plan().from()),
-                new Exit(
-                        new ClusterCommand.UpgradeMajor(new UpgradeRequest.Rollback()),
-                        line + " --rollback --yes",
-                        rollback().loss()));
+                        new ClusterCommand.UpgradeMajor(new UpgradeRequest.Rollback(needsForce)),
+                        line + (needsForce ? " --rollback --force --yes" : " --rollback --yes"),
+                        upgrade.plan().reversible() && !needsForce
+                                ? "no write"
+                                : rollback().loss()));
     }
 
     /** A forced failover ends a wait for lost hosts. It never starts a rollback, and turns to the new version only for a named candidate. */
@@ -332,6 +351,10 @@ public record UpgradeOperation(DecisionContext context, MajorUpgrade upgrade) im
     private boolean isRollingBack() {
         return upgrade.phase() == UpgradePhase.ROLLING_BACK
                 || (upgrade.phase() == UpgradePhase.RESTARTING && UpgradeRollback.wasStarted(upgrade));
+    }
+
+    private WayBack wayBack() {
+        return new WayBack(context, upgrade, upgrade.plan().fallback().orElseThrow());
     }
 
     private UpgradeRollback rollback() {

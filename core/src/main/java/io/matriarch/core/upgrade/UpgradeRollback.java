@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The rollback of a major upgrade to its fallback. The upgraded members only stop until the fallback runs as primary, so the rollback
@@ -80,7 +81,8 @@ public final class UpgradeRollback {
         }
         var isIntact = observed.node(fallback())
                 .currentReport()
-                .filter(report -> !LostHosts.isUntouched(upgrade, fallback())
+                .filter(report -> plan.reversible()
+                        || !LostHosts.isUntouched(upgrade, fallback())
                         || report.postgres().system().equals(Optional.of(upgrade.oldSystem())))
                 .isPresent();
         return isIntact
@@ -91,6 +93,7 @@ public final class UpgradeRollback {
 
     Ending start() {
         var why = "superseded by a rollback";
+        var isAsVerified = plan.reversible() ? isFollowing() : LostHosts.isUntouched(upgrade, fallback());
         var operation = context.ids().next();
         var events = new ArrayList<>(abandoningLeaderChange(context, why));
         if (upgrade.phase() != UpgradePhase.UNCONFIRMED) {
@@ -100,12 +103,16 @@ public final class UpgradeRollback {
                 .as(operation)
                 .inNextEpoch(observed)
                 .onlyOrdersOfHeld()
-                .order(LostHosts.isUntouched(upgrade, fallback()) ? List.of() : List.of(fallback()), UpgradeStep.UNDO)
+                .order(
+                        isAsVerified ? List.of() : List.of(fallback()),
+                        plan.reversible() ? UpgradeStep.FORCE : UpgradeStep.UNDO)
                 .hold(state.instances().keySet())
                 .at(
                         now,
-                        "rolling back to %s, which lacks all writes since the upgrade: stopping all members"
-                                .formatted(fallback())));
+                        "rolling back to %s, which %s: stopping all members"
+                                .formatted(
+                                        fallback(),
+                                        plan.reversible() ? "may lack writes" : "lacks all writes since the upgrade")));
         return Ending.through(operation, events, loss());
     }
 
@@ -122,6 +129,9 @@ public final class UpgradeRollback {
 
     /** pg_upgrade continues the WAL a few segments after its old end, so the distance is an upper bound. */
     public String loss() {
+        if (plan.reversible()) {
+            return "the writes and the DDL that have not arrived at the fallback";
+        }
         var bytes = observed.node(upgrade.phase().isOffline() ? upgrade.pooler() : leader())
                 .currentReport()
                 .flatMap(report -> report.postgres().position())
@@ -142,6 +152,12 @@ public final class UpgradeRollback {
                     .formatted(fallback(), failedUndo().orElse("its agent is unreachable"))));
         }
         var running = running();
+        if (isFollowing() && running.stream().allMatch(this::isNotAwaited)) {
+            // A primary sends its last commits while it shuts down.
+            return List.of(new UpgradeTransition(state, UpgradePhase.ROLLING_BACK)
+                    .order(List.of(fallback()), UpgradeStep.FORCE)
+                    .at(now, "ending the link of " + fallback()));
+        }
         var mayHavePrimary = running.contains(leader()) || (!running.isEmpty() && hasSupersededPromotion());
         var isFenced = running.stream().allMatch(context::isLost)
                 && (!mayHavePrimary
@@ -171,14 +187,20 @@ public final class UpgradeRollback {
     }
 
     private boolean isFallbackReady() {
-        return offline.stopped(fallback()).isPresent() && LostHosts.isUntouched(upgrade, fallback());
+        return offline.stopped(fallback()).isPresent() && LostHosts.isUntouched(upgrade, fallback()) && !isFollowing();
     }
 
+    private boolean isFollowing() {
+        return plan.reversible() && upgrade.hasDone(fallback(), UpgradeStep.VERIFY);
+    }
+
+    /** A fallback that has followed the primary has used up a timeline in private. */
     private UpgradeTransition promotion() {
-        return new UpgradeTransition(state, UpgradePhase.RESTARTING)
+        var timeline = new Timeline(offline.unusedTimeline().value() + (plan.reversible() ? 1 : 0));
+        var move = new UpgradeTransition(state, UpgradePhase.RESTARTING)
                 .inNextEpoch(observed)
-                .failing(loss())
-                .withPrimary(fallback(), upgrade.oldSystem(), plan.from(), offline.unusedTimeline());
+                .withPrimary(fallback(), upgrade.oldSystem(), plan.from(), timeline);
+        return upgrade.hasDone(fallback(), UpgradeStep.OPEN) ? move : move.failing(loss());
     }
 
     List<ClusterEvent> restarting() {
@@ -245,7 +267,9 @@ public final class UpgradeRollback {
     }
 
     private Optional<String> failedUndo() {
-        return upgrade.result(fallback(), UpgradeStep.UNDO).flatMap(StepResult::failure);
+        return Stream.of(UpgradeStep.UNDO, UpgradeStep.OPEN, UpgradeStep.FORCE)
+                .flatMap(step -> upgrade.result(fallback(), step).flatMap(StepResult::failure).stream())
+                .findFirst();
     }
 
     /** A failover that the rollback superseded may have promoted a member that is unreachable now. */
@@ -273,6 +297,19 @@ public final class UpgradeRollback {
                             why,
                             "nothing; the cluster stays on PostgreSQL " + plan.to());
                 });
+    }
+
+    /** Starts the primary again that was stopped for the fallback. Its standbys have kept running. */
+    List<ClusterEvent> backToPrimary(String why) {
+        var start = new UpgradeTransition(state, UpgradePhase.STARTING)
+                .as(context.ids().next())
+                .inNextEpoch(observed)
+                .withPrimary(
+                        leader(),
+                        state.system().orElseThrow(),
+                        plan.to(),
+                        state.leader().orElseThrow().timeline());
+        return returning(start, state.standbys(), why, Ending.NOTHING).events();
     }
 
     /**

@@ -38,7 +38,7 @@ final class RunningOperationsTest {
     private static final UpgradeRequest TO_18 =
             new UpgradeRequest.Start(18, Optional.empty(), false, false, false, UpgradeConsent.NONE);
     private static final ClusterCommand UPGRADE = new ClusterCommand.UpgradeMajor(TO_18);
-    private static final ClusterCommand ROLLBACK = new ClusterCommand.UpgradeMajor(new UpgradeRequest.Rollback());
+    private static final ClusterCommand ROLLBACK = new ClusterCommand.UpgradeMajor(new UpgradeRequest.Rollback(false));
 
     private final ModelCluster cluster = ModelCluster.managed(true);
 

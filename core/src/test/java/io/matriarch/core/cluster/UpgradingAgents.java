@@ -200,7 +200,7 @@ public final class UpgradingAgents {
 
     private static Data after(UpgradeStep step, boolean fails, Data before) {
         return switch (step) {
-            case CHECK, REHEARSE, VERIFY, ANALYZE, EXTENSIONS, CLEAN -> before;
+            case CHECK, REHEARSE, VERIFY, SERVE, RETURN, OPEN, FORCE, ANALYZE, EXTENSIONS, CLEAN -> before;
             case UPGRADE, LINK -> fails ? Data.HALF_MADE : Data.NEW;
             case UNDO -> fails ? Data.HALF_MADE : Data.OLD;
             case DISCARD, SET_ASIDE -> fails ? Data.HALF_MADE : Data.NONE;

@@ -89,7 +89,7 @@ final class CommandDestructionsTest {
                         .orElseThrow()))
                 .hasSize(3)
                 .allMatch(line -> line.contains("is deleted"));
-        assertThat(lines(destroys(new ClusterCommand.UpgradeMajor(new UpgradeRequest.Rollback(), true))
+        assertThat(lines(destroys(new ClusterCommand.UpgradeMajor(new UpgradeRequest.Rollback(false), true))
                         .orElseThrow()))
                 .satisfiesExactly(
                         line -> assertThat(line).startsWith("WAL all writes since the upgrade"),
@@ -101,7 +101,7 @@ final class CommandDestructionsTest {
     void cancellingAnUpgradeBeforeTheNewVersionStartsDestroysNothing() {
         cluster.commanded(new ClusterCommand.UpgradeMajor(to18(false)));
 
-        assertThat(destroys(new ClusterCommand.UpgradeMajor(new UpgradeRequest.Rollback(), true)))
+        assertThat(destroys(new ClusterCommand.UpgradeMajor(new UpgradeRequest.Rollback(false), true)))
                 .contains(List.of());
     }
 

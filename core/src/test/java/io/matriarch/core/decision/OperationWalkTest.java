@@ -51,7 +51,7 @@ final class OperationWalkTest {
     private static final ClusterCommand UPGRADE = new ClusterCommand.UpgradeMajor(
             new UpgradeRequest.Start(18, Optional.empty(), false, false, false, UpgradeConsent.NONE));
     private static final ClusterCommand CONFIRM = new ClusterCommand.UpgradeMajor(new UpgradeRequest.Confirm());
-    private static final ClusterCommand ROLLBACK = new ClusterCommand.UpgradeMajor(new UpgradeRequest.Rollback());
+    private static final ClusterCommand ROLLBACK = new ClusterCommand.UpgradeMajor(new UpgradeRequest.Rollback(false));
     private static final ClusterCommand ABORT = new ClusterCommand.Abort(Optional.empty(), false);
 
     private static final ClusterCommand NOT_TERMINATING =

@@ -245,7 +245,7 @@ final class PlansTest {
 
     @Test
     void consentToEndOneFailoverHoldsForTheNext() {
-        var rollback = new ClusterCommand.UpgradeMajor(new UpgradeRequest.Rollback());
+        var rollback = new ClusterCommand.UpgradeMajor(new UpgradeRequest.Rollback(false));
         var first = failingOverAfterAnUpgrade(Duration.ofMinutes(2));
         var next = failingOverAfterAnUpgrade(Duration.ofMinutes(3));
         var shown = PlannedDecision.of(first.context(), CommandRequest.of(rollback))

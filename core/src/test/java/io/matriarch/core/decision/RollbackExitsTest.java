@@ -31,7 +31,7 @@ final class RollbackExitsTest {
         var cluster = ModelCluster.managed(false)
                 .commanded(new ClusterCommand.UpgradeMajor(TO_18))
                 .runFor(MINUTE)
-                .commanded(new ClusterCommand.UpgradeMajor(new UpgradeRequest.Rollback()));
+                .commanded(new ClusterCommand.UpgradeMajor(new UpgradeRequest.Rollback(false)));
         cluster.runUntil(
                 MINUTE, () -> cluster.state().majorUpgrade().orElseThrow().awaitsFirstClone());
         cluster.lose(3).runFor(MINUTE).commanded(FORCE).lose(1).runFor(MINUTE.multipliedBy(2));
@@ -46,7 +46,7 @@ final class RollbackExitsTest {
         var cluster = ModelCluster.managed(false)
                 .commanded(new ClusterCommand.UpgradeMajor(TO_18))
                 .runFor(MINUTE)
-                .commanded(new ClusterCommand.UpgradeMajor(new UpgradeRequest.Rollback()));
+                .commanded(new ClusterCommand.UpgradeMajor(new UpgradeRequest.Rollback(false)));
         var now = cluster.lose(2).runFor(Duration.ofSeconds(2)).live().at();
         var observed = RecordedObservations.restore(cluster.live().observed());
         var abort = new ClusterCommand.Abort(Optional.empty(), false);
@@ -61,7 +61,7 @@ final class RollbackExitsTest {
 
     @Test
     void aPrimaryThatHangsInItsShutdownIsNamedAndNotCountedOn() {
-        var scene = new UpgradingAgents(true).ask(TO_18).run().ask(new UpgradeRequest.Rollback()).scene;
+        var scene = new UpgradingAgents(true).ask(TO_18).run().ask(new UpgradeRequest.Rollback(false)).scene;
         scene.after(LostHosts.UPGRADE_START_TIMEOUT)
                 .ending(1)
                 .stopped(2, "0/3000000")

@@ -83,7 +83,7 @@ final class NonStrictOperationsTest {
         assertThat(recorded(agents.scene, MajorUpgradeAdvanced.class))
                 .extracting(MajorUpgradeAdvanced::phase)
                 .doesNotContain(UpgradePhase.ABORTING, UpgradePhase.RESTARTING);
-        agents.ask(new UpgradeRequest.Rollback()).run();
+        agents.ask(new UpgradeRequest.Rollback(false)).run();
         assertThat(agents.scene.state().isLedBy(instance(2))).isTrue();
         assertThat(agents.isOnOldVersion()).isTrue();
     }

@@ -192,7 +192,7 @@ final class PlansMatchEventsTest {
                 DRILL,
                 UPGRADE,
                 new ClusterCommand.UpgradeMajor(new UpgradeRequest.Confirm()),
-                new ClusterCommand.UpgradeMajor(new UpgradeRequest.Rollback())));
+                new ClusterCommand.UpgradeMajor(new UpgradeRequest.Rollback(false))));
         for (var operation : RunningOperations.in(moment.context())) {
             commands.add(new ClusterCommand.CancelSchedule(operation.id()));
             commands.add(new ClusterCommand.Abort(Optional.of(operation.id().value()), false));
@@ -498,6 +498,7 @@ final class PlansMatchEventsTest {
                 case ClusterCommand.CancelSchedule cancel -> cancel.schedule().equals(id);
                 case ClusterCommand.AbortRestart _ -> kind.equals("rolling-restart");
                 case ClusterCommand.UpgradeMajor _ -> kind.equals("upgrade");
+                case ClusterCommand.ImportDatabase _ -> kind.equals("import");
                 case ClusterCommand.Apply _,
                         ClusterCommand.AddInstance _,
                         ClusterCommand.RemoveInstance _,

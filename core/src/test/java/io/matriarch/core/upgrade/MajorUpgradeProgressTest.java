@@ -80,13 +80,14 @@ final class MajorUpgradeProgressTest {
         agents.ask(new UpgradeRequest.Confirm()).run();
         assertThat(agents.data.values()).containsOnly(Data.NEW);
         assertThat(agents.phase()).isEmpty();
-        assertThat(refusal(agents.scene, new UpgradeRequest.Rollback())).contains("no major upgrade");
+        assertThat(refusal(agents.scene, new UpgradeRequest.Rollback(false))).contains("no major upgrade");
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aRollbackPromotesTheFallbackOnAnUnusedTimeline(boolean quorum) {
-        var agents = started(quorum).run().ask(new UpgradeRequest.Rollback()).run();
+        var agents =
+                started(quorum).run().ask(new UpgradeRequest.Rollback(false)).run();
 
         assertThat(agents.end().succeeded()).isTrue();
         assertThat(agents.isOnOldVersion()).isTrue();
@@ -124,7 +125,7 @@ final class MajorUpgradeProgressTest {
                                 scene.state().epoch())
                         .best(record))
                 .isNotEqualTo(Optional.of(instance(3)));
-        assertThat(agents.ask(new UpgradeRequest.Rollback()).run().end().succeeded())
+        assertThat(agents.ask(new UpgradeRequest.Rollback(false)).run().end().succeeded())
                 .isTrue();
         assertThat(scene.state().change()).isEmpty();
     }
@@ -147,7 +148,7 @@ final class MajorUpgradeProgressTest {
                 now));
         agents.scene.leaderKeyHeldBy(2);
         agents.lose(2);
-        assertThat(agents.ask(new UpgradeRequest.Rollback()).run().phase()).contains(UpgradePhase.ROLLING_BACK);
+        assertThat(agents.ask(new UpgradeRequest.Rollback(false)).run().phase()).contains(UpgradePhase.ROLLING_BACK);
 
         agents.scene.leaseRunsOut();
         assertThat(agents.run().scene.state().isLedBy(instance(3))).isTrue();
@@ -183,7 +184,7 @@ final class MajorUpgradeProgressTest {
     void aRollbackWaitsForTheLeaseOfAnUnreachablePrimary() {
         var agents = started(true).run();
         agents.lose(1);
-        assertThat(agents.ask(new UpgradeRequest.Rollback()).run().phase()).contains(UpgradePhase.ROLLING_BACK);
+        assertThat(agents.ask(new UpgradeRequest.Rollback(false)).run().phase()).contains(UpgradePhase.ROLLING_BACK);
 
         agents.scene.leaseRunsOut();
         assertThat(agents.run().scene.state().isLedBy(instance(3))).isTrue();
@@ -305,7 +306,7 @@ final class MajorUpgradeProgressTest {
         if (returns) {
             agents.bringBack();
         } else {
-            agents.ask(new UpgradeRequest.Rollback());
+            agents.ask(new UpgradeRequest.Rollback(false));
         }
 
         assertThat(agents.run().scene.state().isLedBy(instance(1))).isEqualTo(returns);
@@ -387,7 +388,7 @@ final class MajorUpgradeProgressTest {
     void canBeCancelledWithoutALossIn(UpgradePhase phase) {
         var agents = started(true);
         agents.runUntil(() -> agents.phase().equals(Optional.of(phase)))
-                .ask(new UpgradeRequest.Rollback())
+                .ask(new UpgradeRequest.Rollback(false))
                 .run();
 
         assertThat(agents.end().summary()).contains("an operator cancelled it");
@@ -462,7 +463,12 @@ final class MajorUpgradeProgressTest {
         for (var resets : List.of(false, true)) {
             var agents = new UpgradingAgents(false)
                     .ask(new UpgradeRequest.Start(
-                            18, Optional.empty(), false, false, true, new UpgradeConsent(List.of(), resets)));
+                            18,
+                            Optional.empty(),
+                            false,
+                            false,
+                            true,
+                            new UpgradeConsent(List.of(), resets, Optional.empty())));
             agents.lostSubscriptions.add("feed in the database app");
             agents.run();
 

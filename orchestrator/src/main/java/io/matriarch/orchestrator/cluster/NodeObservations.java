@@ -27,6 +27,7 @@ final class NodeObservations {
             case NodeEvent.Progress n ->
                 observed.with(id, node -> n.failed() ? node.failedAgain(n.step()) : node.withActivity(n.step()));
             case NodeEvent.StaleEpoch n -> observed;
+            case NodeEvent.Linked n -> observed.linked(id, n.report(), now);
             case NodeEvent.Upgrade n -> observed;
             case NodeEvent.Rejected n -> observed;
             case NodeEvent.Requested n -> observed;

@@ -80,6 +80,7 @@ final class NodeSupervisors {
 
     private final UpgradeRelay upgrades = new UpgradeRelay(this::send);
     private final JobRelay jobs = new JobRelay(this::send);
+    private final LinkRelay links = new LinkRelay(this::send);
     private final CatalogRelay catalog = new CatalogRelay(this::send);
     private final DrainRelay drains = new DrainRelay(this::send);
     private @Nullable ClusterState directed;
@@ -123,6 +124,7 @@ final class NodeSupervisors {
         state.instances()
                 .forEach((id, instance) ->
                         AgentTasks.drain(decision, instance).ifPresent(order -> drains.direct(id, order, now)));
+        links.direct(decision);
         upgrades.direct(state, now);
         jobs.direct(state, observed, now);
         catalog.direct(state, observed, now);
@@ -341,6 +343,10 @@ final class NodeSupervisors {
     void resendConfiguration() {
         profiles.clear();
         directed = null;
+    }
+
+    LinkRelay links() {
+        return links;
     }
 
     UpgradeRelay upgrades() {

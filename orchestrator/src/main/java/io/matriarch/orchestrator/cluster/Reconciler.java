@@ -237,6 +237,7 @@ final class Reconciler {
                     return events;
                 }
             }
+            case NodeEvent.Linked(var from, var _) -> supervisors.links().heardFrom(from);
             // The supervisor has logged these.
             case NodeEvent.Attached _, NodeEvent.Detached _, NodeEvent.Rejected _ -> {}
             case NodeEvent.Reported _, NodeEvent.Progress _ -> {}

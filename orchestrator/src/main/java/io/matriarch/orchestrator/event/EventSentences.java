@@ -30,6 +30,9 @@ import io.matriarch.protocol.event.HandoverEvents.HandoverProgressed;
 import io.matriarch.protocol.event.HandoverEvents.HandoverStarted;
 import io.matriarch.protocol.event.HostEvents.HostSoftwareChanged;
 import io.matriarch.protocol.event.HostEvents.HostWorkChanged;
+import io.matriarch.protocol.event.ImportEvents.ImportAdvanced;
+import io.matriarch.protocol.event.ImportEvents.ImportEnded;
+import io.matriarch.protocol.event.ImportEvents.ImportStarted;
 import io.matriarch.protocol.event.InstanceEvents.DiskStageReached;
 import io.matriarch.protocol.event.InstanceEvents.InstanceAdded;
 import io.matriarch.protocol.event.InstanceEvents.InstanceHealthChanged;
@@ -92,6 +95,7 @@ import io.matriarch.protocol.evidence.PhaseDuration;
 import io.matriarch.protocol.evidence.PossibleLoss;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.leadership.StandbyRecord;
+import io.matriarch.protocol.logical.LinkFinding;
 import io.matriarch.protocol.wal.DiscardedWal;
 import io.matriarch.protocol.wal.Rebuild;
 import java.time.Duration;
@@ -245,6 +249,9 @@ public final class EventSentences {
             case ScheduleSkipped e ->
                 "the scheduled %s is skipped: %s".formatted(e.what().words(), e.reason());
             case InstanceReloadOrdered e -> "reloading the configuration of %s".formatted(e.instance());
+            case ImportStarted e -> ImportSentences.started(e);
+            case ImportAdvanced e -> e.summary();
+            case ImportEnded e -> e.summary();
             case MajorUpgradeStarted e -> MajorUpgradeSentences.started(e);
             case MajorUpgradeStepEnded e -> MajorUpgradeSentences.stepEnded(e);
             case MajorUpgradeAdvanced e -> "major upgrade: " + e.summary();
@@ -306,6 +313,10 @@ public final class EventSentences {
             case FailoverStarted e -> details(e.evidence(), e.candidates());
             case SwitchoverStarted e -> details(List.of(), e.candidates());
             case MajorUpgradeStepEnded e -> MajorUpgradeSentences.details(e);
+            case ImportStarted _ -> List.of();
+            case ImportAdvanced e -> ImportSentences.details(e);
+            case ImportEnded e ->
+                e.findings().stream().flatMap(LinkFinding::lines).toList();
             case MajorUpgradeStarted _, MajorUpgradeAdvanced _, MajorUpgradeEnded _ -> List.of();
             case ClusterRegistered e -> List.of();
             case ClusterReconfigured e -> List.of();

@@ -18,7 +18,10 @@ final class MajorUpgradeSentences {
                         plan.from(),
                         plan.to(),
                         plan.primary(),
-                        plan.fallback().map(id -> id + " as the fallback").orElse("no fallback"));
+                        plan.fallback()
+                                .map(id -> id
+                                        + (plan.reversible() ? " as the fallback that follows it" : " as the fallback"))
+                                .orElse("no fallback"));
     }
 
     static String stepEnded(MajorUpgradeStepEnded e) {

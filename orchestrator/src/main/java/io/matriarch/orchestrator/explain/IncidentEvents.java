@@ -93,7 +93,9 @@ final class IncidentEvents {
                         case SiteSwitchAdvanced _, SiteRoleChanged _ ->
                             SiteIncident.begunBy(event, before).orElse(null);
                         case MajorUpgradeAdvanced e when e.phase() == UpgradePhase.STOPPING -> UPGRADE;
-                        case MajorUpgradeAdvanced e when e.phase() == UpgradePhase.ROLLING_BACK -> ROLLBACK;
+                        case MajorUpgradeAdvanced e
+                        when e.phase() == UpgradePhase.ROLLING_BACK || e.phase() == UpgradePhase.CATCHING_UP ->
+                            ROLLBACK;
                         case InstanceHealthChanged e
                         when before.isLedBy(e.instance())
                                 && e.ailment()

@@ -28,6 +28,7 @@ import io.matriarch.orchestrator.journal.IncidentLogs;
 import io.matriarch.orchestrator.journal.IncidentResource;
 import io.matriarch.orchestrator.journal.JournalResource;
 import io.matriarch.orchestrator.journal.ReplayResource;
+import io.matriarch.orchestrator.logical.ImportResource;
 import io.matriarch.orchestrator.logs.LogsResource;
 import io.matriarch.orchestrator.metrics.Metrics;
 import io.matriarch.orchestrator.operation.ClusterResource;
@@ -112,6 +113,7 @@ public final class HttpApi implements AutoCloseable {
         routes.addAll(new CommandResource(ports.gateway()).routes(placements));
         routes.addAll(new MaintenanceResource(ports.gateway(), ports.clock()).routes());
         routes.addAll(MajorUpgradeResource.routes(ports.gateway()));
+        routes.addAll(new ImportResource(ports.gateway(), ports.secrets(), journal, ports.clock()).routes());
         routes.addAll(new SiteResource(ports.gateway()).routes());
         routes.addAll(new ReconnectResource(ports.gateway()).routes());
         routes.addAll(new RotateResource(ports.gateway(), ports.secrets(), journal).routes());

@@ -7,6 +7,7 @@ import io.matriarch.protocol.agent.ToAgent;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.logical.LinkReport;
 import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.upgrade.UpgradeMessage;
 import java.util.Optional;
@@ -56,6 +57,9 @@ public sealed interface NodeEvent {
 
     /** The agent's message about a major upgrade. */
     record Upgrade(InstanceId instance, UpgradeMessage message) implements NodeEvent {}
+
+    /** The agent's report of a logical link. */
+    record Linked(InstanceId instance, LinkReport report) implements NodeEvent {}
 
     /** The answer to {@link NodeCommand.Fence}. */
     record FenceEnded(InstanceId instance, FenceOutcome outcome) implements NodeEvent {}

@@ -327,6 +327,7 @@ public final class NodeSupervisor extends AbstractBehavior<NodeCommand> {
                 parent.accept(new NodeEvent.StaleEpoch(instance(), offered, accepted));
             case FromAgent.AssignmentRequested() -> orders.assignment().ifPresent(this::sendWhenAttached);
             case FromAgent.Upgrade(var said) -> parent.accept(new NodeEvent.Upgrade(instance(), said));
+            case FromAgent.Linked(var report) -> parent.accept(new NodeEvent.Linked(instance(), report));
             case FromAgent.DriftFound(var question, var drift) -> queries.answer(question, drift);
             case FromAgent.Reconnected(var question, var answer) -> queries.answer(question, answer);
             case FromAgent.CatalogRead(var question, var catalog) -> queries.answer(question, catalog);

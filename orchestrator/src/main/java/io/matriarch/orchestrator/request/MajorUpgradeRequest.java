@@ -18,6 +18,7 @@ import java.util.Optional;
  * @param dropSlots accept the loss of the replication slots that cannot carry over
  * @param resetSubscriptions accept that subscriptions lose their positions
  * @param trust the roles whose code may run as the superuser while the schema is restored
+ * @param reversible let the fallback follow the new primary, so that a rollback keeps every write
  */
 @Schema("MajorUpgradeRequest")
 public record MajorUpgradeRequest(
@@ -31,4 +32,5 @@ public record MajorUpgradeRequest(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> dryRun,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> dropSlots,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> resetSubscriptions,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<String>> trust) {}
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<String>> trust,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> reversible) {}

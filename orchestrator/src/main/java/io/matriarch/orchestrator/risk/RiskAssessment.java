@@ -110,6 +110,7 @@ public final class RiskAssessment {
         var outage = successor.map(next -> outage(next).plus(untilAlone(ruling, primary)));
         successor.ifPresent(next -> findDrawbacks(ruling, primary, next));
         new ZoneRisk(state, forecast).finding(successor.isPresent()).ifPresent(findings::add);
+        findings.addAll(LinkRisk.of(view.context(live.at())));
         findings.addAll(BackupRisk.of(view, live.at()));
         var observed = RecordedObservations.restore(live.observed());
         var durability = DurabilityRisk.of(state, observed.node(primary));

@@ -1,5 +1,6 @@
 package io.matriarch.orchestrator.secret;
 
+import io.matriarch.persistence.secret.SecretNames;
 import io.matriarch.persistence.secret.SecretStore;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.state.ClusterState;
@@ -8,7 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 
-/** Deletes revisions that were replaced or never decided, and the passwords that past rotations have left. For one thread; blocks. */
+/** Deletes revisions that were replaced or never decided, and the passwords that past rotations and imports have left. For one thread; blocks. */
 public final class UnusedSecrets {
 
     private record Row(ClusterName cluster, String name) {}
@@ -36,6 +37,12 @@ public final class UnusedSecrets {
                         .forEach(name -> unused.add(new Row(cluster, name)));
             });
         }
+        store.names(SecretNames.IMPORT).forEach((cluster, names) -> {
+            var inUse = states.apply(cluster).runningImports().stream()
+                    .map(one -> one.plan().secret())
+                    .toList();
+            names.stream().filter(name -> !inUse.contains(name)).forEach(name -> unused.add(new Row(cluster, name)));
+        });
         new SystemPasswords(store)
                 .leftovers(states)
                 .forEach((cluster, names) -> names.forEach(name -> unused.add(new Row(cluster, name))));

@@ -54,6 +54,10 @@ public final class AgentConfigs {
         return guard;
     }
 
+    Optional<Secret> secret(ClusterName cluster, String name) {
+        return secrets.get(cluster, name);
+    }
+
     public AgentConfig of(NodeProfile profile) {
         return guard.configuration(profile, declared(profile), false);
     }

@@ -304,6 +304,7 @@ record Attachment(
                         Inbound.Received(FromAgent.Rejected _),
                         Inbound.Received(FromAgent.Requested _),
                         Inbound.Received(FromAgent.Upgrade _),
+                        Inbound.Received(FromAgent.Linked _),
                         Inbound.Received(FromAgent.AssignmentRequested _),
                         Inbound.Received(FromAgent.DriftFound _),
                         Inbound.Received(FromAgent.Reconnected _),

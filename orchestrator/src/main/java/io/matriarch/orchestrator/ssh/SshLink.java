@@ -10,8 +10,12 @@ import io.matriarch.orchestrator.tls.TlsRefresh;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.agent.FromAgent;
 import io.matriarch.protocol.agent.ToAgent;
+import io.matriarch.protocol.logical.LinkOrder;
+import io.matriarch.protocol.postgres.Secret;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
@@ -57,6 +61,9 @@ final class SshLink implements Link {
     private final CountDownLatch readerEnded = new CountDownLatch(1);
 
     private final Optional<TlsRefresh> tls;
+
+    /** Only for the writer, which must not wait for the secret store every second. */
+    private final Map<String, Optional<Secret>> importPasswords = new HashMap<>();
 
     /** The last profile that the agent was sent. */
     private volatile NodeProfile current;
@@ -209,7 +216,25 @@ final class SshLink implements Link {
         if (message instanceof ToAgent.Assign(Assignment.Rest _)) {
             channel.send(new ToAgent.Configure(connector.configs().ofRemoved(current)));
         }
-        channel.send(message);
+        channel.send(message instanceof ToAgent.Links links ? withPasswords(links) : message);
+    }
+
+    private ToAgent withPasswords(ToAgent.Links links) {
+        var orders = links.orders().stream()
+                .map(order -> order instanceof LinkOrder.OfImport(var imported, var _)
+                        ? new LinkOrder.OfImport(
+                                imported,
+                                importPasswords.computeIfAbsent(
+                                        imported.plan().secret(),
+                                        name -> connector
+                                                .configs()
+                                                .secret(profile.instance().cluster(), name)))
+                        : order)
+                .toList();
+        if (orders.isEmpty()) {
+            importPasswords.clear();
+        }
+        return new ToAgent.Links(links.epoch(), orders);
     }
 
     private void writeLoop(AgentChannel channel) {

@@ -8,6 +8,7 @@ import io.matriarch.orchestrator.operation.CommandResource;
 import io.matriarch.orchestrator.request.DryRunRequest;
 import io.matriarch.orchestrator.request.MajorUpgradeRequest;
 import io.matriarch.orchestrator.request.RequestLimits;
+import io.matriarch.orchestrator.request.RollbackRequest;
 import io.matriarch.orchestrator.route.Bodies;
 import io.matriarch.orchestrator.route.Call;
 import io.matriarch.orchestrator.route.Contract;
@@ -41,17 +42,14 @@ public final class MajorUpgradeResource {
                                         "Upgrade to another major version of PostgreSQL, or only rehearse that.")
                                 .taking(Parameters.NO_TERMINATE)
                                 .reading(MajorUpgradeRequest.class, "{\"to\":18,\"dryRun\":true}")),
-                Route.post(PATH + "/confirm", commands.execute(call -> decision(call, new UpgradeRequest.Confirm())))
+                Route.post(PATH + "/confirm", commands.execute(MajorUpgradeResource::confirm))
                         .withContract(Contract.command(
                                         "Confirm a major upgrade: upgrade the fallback and delete the old data directories.")
                                 .reading(DryRunRequest.class, "{}")),
-                Route.post(
-                                PATH + "/rollback",
-                                affected.withStandbys(
-                                        commands.execute(call -> decision(call, new UpgradeRequest.Rollback()))))
+                Route.post(PATH + "/rollback", affected.withStandbys(commands.execute(MajorUpgradeResource::rollback)))
                         .withContract(Contract.command(
-                                        "Roll a major upgrade back to its fallback. All writes since the upgrade are lost.")
-                                .reading(DryRunRequest.class, "{}")));
+                                        "Roll a major upgrade back to its fallback. All writes since the upgrade are lost, unless it is reversible.")
+                                .reading(RollbackRequest.class, "{}")));
     }
 
     private static CompletionStage<HttpResponse> upgrade(Call call, ClusterGateway gateway, CommandResource commands) {
@@ -88,9 +86,17 @@ public final class MajorUpgradeResource {
                 .toList();
     }
 
-    private static ClusterCommand decision(Call call, UpgradeRequest request) {
+    private static ClusterCommand confirm(Call call) {
         var body = Bodies.read(call.checkParameters(), DryRunRequest.class);
-        return new ClusterCommand.UpgradeMajor(request, body.dryRun().orElse(false));
+        return new ClusterCommand.UpgradeMajor(
+                new UpgradeRequest.Confirm(), body.dryRun().orElse(false));
+    }
+
+    private static ClusterCommand rollback(Call call) {
+        var body = Bodies.read(call.checkParameters(), RollbackRequest.class);
+        return new ClusterCommand.UpgradeMajor(
+                new UpgradeRequest.Rollback(body.force().orElse(false)),
+                body.dryRun().orElse(false));
     }
 
     private static ClusterCommand start(Call call) {
@@ -116,7 +122,8 @@ public final class MajorUpgradeResource {
                 body.dropSlots().orElse(false),
                 new UpgradeConsent(
                         trusted(body.trust().orElse(List.of())),
-                        body.resetSubscriptions().orElse(false))));
+                        body.resetSubscriptions().orElse(false),
+                        body.reversible())));
     }
 
     private static List<String> trusted(List<String> roles) {

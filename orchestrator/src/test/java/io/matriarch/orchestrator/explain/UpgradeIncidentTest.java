@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 final class UpgradeIncidentTest {
 
     private static final Duration MINUTE = Duration.ofMinutes(1);
-    private static final ClusterCommand ROLLBACK = new ClusterCommand.UpgradeMajor(new UpgradeRequest.Rollback());
+    private static final ClusterCommand ROLLBACK = new ClusterCommand.UpgradeMajor(new UpgradeRequest.Rollback(false));
 
     private final ModelCluster cluster = ModelCluster.managed(true)
             .commanded(new ClusterCommand.UpgradeMajor(

@@ -235,6 +235,7 @@ class RiskTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
 
         var risk = RiskAssessment.of(new ClusterView(

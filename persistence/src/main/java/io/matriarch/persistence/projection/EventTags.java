@@ -28,6 +28,9 @@ import io.matriarch.protocol.event.HandoverEvents.HandoverProgressed;
 import io.matriarch.protocol.event.HandoverEvents.HandoverStarted;
 import io.matriarch.protocol.event.HostEvents.HostSoftwareChanged;
 import io.matriarch.protocol.event.HostEvents.HostWorkChanged;
+import io.matriarch.protocol.event.ImportEvents.ImportAdvanced;
+import io.matriarch.protocol.event.ImportEvents.ImportEnded;
+import io.matriarch.protocol.event.ImportEvents.ImportStarted;
 import io.matriarch.protocol.event.InstanceEvents.DiskStageReached;
 import io.matriarch.protocol.event.InstanceEvents.InstanceAdded;
 import io.matriarch.protocol.event.InstanceEvents.InstanceHealthChanged;
@@ -171,6 +174,7 @@ public final class EventTags {
                     InstanceReloadOrdered _ -> ADMINISTRATION;
             case RolloutCompleted e -> ADMINISTRATION;
             case RolloutAbandoned e -> ADMINISTRATION;
+            case ImportStarted _, ImportAdvanced _, ImportEnded _ -> ADMINISTRATION;
             case MajorUpgradeStarted e -> ADMINISTRATION;
             case MajorUpgradeStepEnded e -> ADMINISTRATION;
             case MajorUpgradeAdvanced e -> ADMINISTRATION;

@@ -19,6 +19,9 @@ public final class SecretNames {
     /** Present where the system passwords were read from a host, and names its instance; no secret. */
     public static final String FROM_HOSTS = "from-hosts";
 
+    /** Begins the name of the password of an import's source. */
+    public static final String IMPORT = "import/";
+
     private SecretNames() {}
 
     /** The time and digest of the last configuration that was issued to an instance. */

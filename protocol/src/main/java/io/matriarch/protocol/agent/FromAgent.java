@@ -8,6 +8,7 @@ import io.matriarch.protocol.drain.Reconnection;
 import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
+import io.matriarch.protocol.logical.LinkReport;
 import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.upgrade.UpgradeMessage;
 import java.util.Optional;
@@ -19,6 +20,7 @@ import java.util.Optional;
     @JsonSubTypes.Type(value = FromAgent.Reported.class, name = "report"),
     @JsonSubTypes.Type(value = FromAgent.StaleEpoch.class, name = "stale-epoch"),
     @JsonSubTypes.Type(value = FromAgent.Upgrade.class, name = "upgrade"),
+    @JsonSubTypes.Type(value = FromAgent.Linked.class, name = "linked"),
     @JsonSubTypes.Type(value = FromAgent.Rejected.class, name = "rejected"),
     @JsonSubTypes.Type(value = FromAgent.Requested.class, name = "requested"),
     @JsonSubTypes.Type(value = FromAgent.DriftFound.class, name = "drift-found"),
@@ -42,6 +44,9 @@ public sealed interface FromAgent {
 
     /** About a major upgrade. */
     record Upgrade(UpgradeMessage message) implements FromAgent {}
+
+    /** About a logical link. */
+    record Linked(LinkReport report) implements FromAgent {}
 
     /** A message was not understood or work was refused, and why. */
     record Rejected(Optional<OperationId> operation, String reason) implements FromAgent {}

@@ -11,6 +11,7 @@ import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.job.JobOrders;
 import io.matriarch.protocol.job.RestoreQuery;
+import io.matriarch.protocol.logical.LinkOrder;
 import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.report.ConsumerFinding;
 import io.matriarch.protocol.report.FailsafeRequest;
@@ -41,6 +42,7 @@ import java.util.Optional;
     @JsonSubTypes.Type(value = ToAgent.Reconnect.class, name = "reconnect"),
     @JsonSubTypes.Type(value = ToAgent.Drain.class, name = "drain"),
     @JsonSubTypes.Type(value = ToAgent.Jobs.class, name = "jobs"),
+    @JsonSubTypes.Type(value = ToAgent.Links.class, name = "links"),
     @JsonSubTypes.Type(value = ToAgent.Retire.class, name = "retire")
 })
 public sealed interface ToAgent {
@@ -168,6 +170,13 @@ public sealed interface ToAgent {
 
     /** Sent only to an agent whose reports have {@code AgentReport.clients}. */
     record Drain(DrainOrder order) implements ToAgent {}
+
+    /** The logical links from now on. Repeated while there are any, and answered by {@link FromAgent.Linked}. */
+    record Links(Epoch epoch, List<LinkOrder> orders) implements ToAgent {
+        public Links {
+            orders = List.copyOf(orders);
+        }
+    }
 
     /** The checks, drills and branches from now on. Repeated while there are any. */
     record Jobs(JobOrders orders) implements ToAgent {}

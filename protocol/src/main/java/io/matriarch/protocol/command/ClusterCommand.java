@@ -8,6 +8,8 @@ import io.matriarch.protocol.host.HostRequest;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.job.SideJob;
+import io.matriarch.protocol.logical.ImportPlan;
+import io.matriarch.protocol.logical.ImportRequest;
 import io.matriarch.protocol.rollout.Maintenance;
 import io.matriarch.protocol.site.SiteRequest;
 import io.matriarch.protocol.spec.ClusterSpec;
@@ -39,6 +41,7 @@ public sealed interface ClusterCommand {
             case AbortRestart c -> "abort-restart";
             case Unsupported c -> c.name();
             case UpgradeMajor c -> "major-upgrade";
+            case ImportDatabase c -> "import";
             case Reinit c -> "reinit";
             case Backup c -> c.takeover().isPresent() ? "take-over" : "backup";
             case Restore c -> "restore";
@@ -134,6 +137,9 @@ public sealed interface ClusterCommand {
             this(request, false);
         }
     }
+
+    /** Start an import, or go on with one. Its dry run is recorded, so {@link ImportPlan#dryRun} asks for that. */
+    record ImportDatabase(ImportRequest request) implements ClusterCommand {}
 
     /**
      * Take a backup of the primary.

@@ -27,6 +27,9 @@ import io.matriarch.protocol.event.HandoverEvents.HandoverProgressed;
 import io.matriarch.protocol.event.HandoverEvents.HandoverStarted;
 import io.matriarch.protocol.event.HostEvents.HostSoftwareChanged;
 import io.matriarch.protocol.event.HostEvents.HostWorkChanged;
+import io.matriarch.protocol.event.ImportEvents.ImportAdvanced;
+import io.matriarch.protocol.event.ImportEvents.ImportEnded;
+import io.matriarch.protocol.event.ImportEvents.ImportStarted;
 import io.matriarch.protocol.event.InstanceEvents.DiskStageReached;
 import io.matriarch.protocol.event.InstanceEvents.InstanceAdded;
 import io.matriarch.protocol.event.InstanceEvents.InstanceHealthChanged;
@@ -150,6 +153,9 @@ public sealed interface ClusterEvent
                 ScheduleCancelled,
                 ScheduleSkipped,
                 InstanceReloadOrdered,
+                ImportStarted,
+                ImportAdvanced,
+                ImportEnded,
                 MajorUpgradeStarted,
                 MajorUpgradeStepEnded,
                 MajorUpgradeAdvanced,

@@ -18,6 +18,7 @@ import io.matriarch.protocol.leadership.LogPosition;
 import io.matriarch.protocol.leadership.StandbySet;
 import io.matriarch.protocol.leadership.Suspicion;
 import io.matriarch.protocol.leadership.SyncPolicy;
+import io.matriarch.protocol.logical.Import;
 import io.matriarch.protocol.member.InstanceState;
 import io.matriarch.protocol.member.InstanceTask;
 import io.matriarch.protocol.postgres.UpstreamSpec;
@@ -71,6 +72,7 @@ import java.util.stream.Stream;
  * @param consumers those that were found to be ahead, or perhaps ahead, on the last timeline that had any
  * @param incarnations for each name that was ever removed, the incarnation of its present or next member; any other has
  *     0
+ * @param imports absent if no database is being imported
  */
 @Withers
 public record ClusterState(
@@ -104,7 +106,8 @@ public record ClusterState(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<EtcdMove> etcdMove,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<Termination>> terminations,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<ConsumerFinding>> consumers,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SortedMap<InstanceId, Long>> incarnations)
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SortedMap<InstanceId, Long>> incarnations,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<Import>> imports)
         implements ClusterStateBuilder.With {
 
     /** Without any of the later components. */
@@ -142,6 +145,7 @@ public record ClusterState(
                 standbys,
                 rollout,
                 upstream,
+                Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
@@ -202,6 +206,10 @@ public record ClusterState(
     /** Of the present or next member of that name. It rises with each removal. */
     public long incarnation(InstanceId id) {
         return incarnations.map(all -> all.get(id)).orElse(0L);
+    }
+
+    public List<Import> runningImports() {
+        return imports.orElse(List.of());
     }
 
     /** The scheduled operations, the earliest first. */

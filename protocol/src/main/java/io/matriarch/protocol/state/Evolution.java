@@ -28,6 +28,9 @@ import io.matriarch.protocol.event.HandoverEvents.HandoverProgressed;
 import io.matriarch.protocol.event.HandoverEvents.HandoverStarted;
 import io.matriarch.protocol.event.HostEvents.HostSoftwareChanged;
 import io.matriarch.protocol.event.HostEvents.HostWorkChanged;
+import io.matriarch.protocol.event.ImportEvents.ImportAdvanced;
+import io.matriarch.protocol.event.ImportEvents.ImportEnded;
+import io.matriarch.protocol.event.ImportEvents.ImportStarted;
 import io.matriarch.protocol.event.InstanceEvents.DiskStageReached;
 import io.matriarch.protocol.event.InstanceEvents.InstanceAdded;
 import io.matriarch.protocol.event.InstanceEvents.InstanceHealthChanged;
@@ -212,6 +215,9 @@ final class Evolution {
             case InstanceTaskCompleted e -> endTask(state, e.instance(), e.operation());
             case InstanceTaskFailed e ->
                 endTask(withFailure(state, e.operation(), e.reason()), e.instance(), e.operation());
+            case ImportStarted e -> ImportEvolution.onStarted(state, e);
+            case ImportAdvanced e -> ImportEvolution.onAdvanced(state, e);
+            case ImportEnded e -> ImportEvolution.onEnded(state, e);
             case MajorUpgradeStarted e -> MajorUpgradeEvolution.onStarted(state, e);
             case MajorUpgradeStepEnded e -> MajorUpgradeEvolution.onStepEnded(state, e);
             case MajorUpgradeAdvanced e -> MajorUpgradeEvolution.onAdvanced(state, e);

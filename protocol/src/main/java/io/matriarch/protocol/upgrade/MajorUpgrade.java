@@ -13,6 +13,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * A major upgrade, from its first check until every member has cleaned up.
@@ -89,9 +90,14 @@ public record MajorUpgrade(
         return phase == UpgradePhase.CLOSING
                 && !operation.equals(id)
                 && plan.fallback()
-                        .filter(member -> !holds(member)
-                                && (hasDone(member, UpgradeStep.VERIFY) || hasDone(member, UpgradeStep.UNDO)))
+                        .filter(member -> !holds(member) && hasOldVersion(member))
                         .isPresent();
+    }
+
+    /** Whether that member's last step has left it with data of the old version. */
+    public boolean hasOldVersion(InstanceId member) {
+        return Stream.of(UpgradeStep.VERIFY, UpgradeStep.UNDO, UpgradeStep.OPEN, UpgradeStep.FORCE)
+                .anyMatch(step -> hasDone(member, step));
     }
 
     public boolean holds(InstanceId instance) {

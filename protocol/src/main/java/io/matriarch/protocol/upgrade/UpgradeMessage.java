@@ -38,6 +38,10 @@ public sealed interface UpgradeMessage {
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<UpgradeConsent> consent)
             implements UpgradeMessage {
 
+        public boolean reversible() {
+            return consent.flatMap(UpgradeConsent::reversible).isPresent();
+        }
+
         public List<String> trustedRoles() {
             return consent.orElse(UpgradeConsent.NONE).trusted();
         }

@@ -26,6 +26,12 @@ public enum UpgradePhase {
     CONFIRMING,
     /** A step has failed before the new version started: every member restores its old data directory. */
     ABORTING,
+    /** The rollback of a reversible upgrade begins: the fallback is compared with the primary, which then drains its clients. */
+    COMPARING,
+
+    /** The primary restarts without clients, and the fallback gets its last writes and its sequences. */
+    CATCHING_UP,
+
     /** Every member stops, so that the fallback can be promoted. */
     ROLLING_BACK,
     /** A primary starts on the old version, after an abort or a rollback. */
@@ -38,8 +44,9 @@ public enum UpgradePhase {
      */
     public boolean isOffline() {
         return switch (this) {
-            case STOPPING, UPGRADING, LINKING, STARTING, ABORTING, ROLLING_BACK, RESTARTING -> true;
-            case CHECKING, REHEARSING, ANALYZING, EXTENSIONS, BACKUP, UNCONFIRMED, CONFIRMING, CLOSING -> false;
+            case STOPPING, UPGRADING, LINKING, STARTING, ABORTING, CATCHING_UP, ROLLING_BACK, RESTARTING -> true;
+            case CHECKING, REHEARSING, ANALYZING, EXTENSIONS, BACKUP, UNCONFIRMED, COMPARING, CONFIRMING, CLOSING ->
+                false;
         };
     }
 

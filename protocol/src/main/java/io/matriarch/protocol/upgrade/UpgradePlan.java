@@ -28,6 +28,11 @@ public record UpgradePlan(
         consent = consent.filter(given -> !given.equals(UpgradeConsent.NONE));
     }
 
+    /** Whether the fallback follows the new primary. */
+    public boolean reversible() {
+        return consent.flatMap(UpgradeConsent::reversible).isPresent();
+    }
+
     /** Why the upgrade does not go on after that rehearsal: it would lose something without consent. */
     public Optional<String> objectionTo(StepResult rehearsal) {
         var slots = Optional.of(rehearsal.lostSlots())

@@ -32,6 +32,10 @@ public sealed interface UpgradeRequest {
     /** Upgrade the fallback too, which rules out a rollback. */
     record Confirm() implements UpgradeRequest {}
 
-    /** Promote the fallback; all writes since the upgrade are lost. */
-    record Rollback() implements UpgradeRequest {}
+    /**
+     * Promote the fallback; all writes since the upgrade are lost, unless it is reversible.
+     *
+     * @param force for a reversible upgrade: accepts the loss of what has not arrived at the fallback
+     */
+    record Rollback(boolean force) implements UpgradeRequest {}
 }

@@ -18,6 +18,18 @@ public enum UpgradeStep {
     UNDO("undo"),
     /** After a rollback: puts the upgraded data directory aside for good, so that the instance is cloned. */
     SET_ASIDE("setting the upgraded data aside"),
+    /** On the stopped primary of a reversible upgrade: runs it for the fallback alone, until the next step. */
+    SERVE("serving the fallback"),
+
+    /** Ends {@link #SERVE}, and puts the data directory back. */
+    RETURN("stopping the private server"),
+
+    /** On a fallback that has every write: removes its link, and stops it. */
+    OPEN("removing the link"),
+
+    /** The same on one that may lack writes. It also advances the sequences. */
+    FORCE("removing the link and advancing the sequences"),
+
     /** On the primary: rebuilds planner statistics. */
     ANALYZE("ANALYZE"),
     /** On the primary: {@code ALTER EXTENSION ... UPDATE} in every database. */
@@ -39,7 +51,7 @@ public enum UpgradeStep {
     /** Whether an agent runs it only while it is told to keep PostgreSQL stopped. */
     public boolean needsStoppedServer() {
         return switch (this) {
-            case UPGRADE, VERIFY, LINK, DISCARD, UNDO, SET_ASIDE -> true;
+            case UPGRADE, VERIFY, LINK, DISCARD, UNDO, SET_ASIDE, SERVE, RETURN, OPEN, FORCE -> true;
             case CHECK, REHEARSE, ANALYZE, EXTENSIONS, CLEAN -> false;
         };
     }

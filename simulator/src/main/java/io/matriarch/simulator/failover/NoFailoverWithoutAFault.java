@@ -146,6 +146,7 @@ public final class NoFailoverWithoutAFault implements Checker {
                     ClusterCommand.Unsupported _,
                     ClusterCommand.Maintain _,
                     ClusterCommand.UpgradeMajor _,
+                    ClusterCommand.ImportDatabase _,
                     ClusterCommand.Rotate _,
                     ClusterCommand.EndSession _,
                     ClusterCommand.Host _,

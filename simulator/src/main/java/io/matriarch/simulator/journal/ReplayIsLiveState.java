@@ -291,6 +291,7 @@ public final class ReplayIsLiveState implements Checker {
                     ToAgent.Reload _,
                     ToAgent.Cancel _,
                     ToAgent.Upgrade _,
+                    ToAgent.Links _,
                     ToAgent.FindDrift _,
                     ToAgent.ChangeCatalog _,
                     ToAgent.StopConsumers _,

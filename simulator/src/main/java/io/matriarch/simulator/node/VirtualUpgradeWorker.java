@@ -129,7 +129,7 @@ final class VirtualUpgradeWorker {
         return switch (step) {
             case REHEARSE, UPGRADE -> Duration.ofSeconds(6);
             case CHECK, VERIFY, LINK, ANALYZE -> Duration.ofSeconds(2);
-            case DISCARD, UNDO, SET_ASIDE, EXTENSIONS, CLEAN -> Duration.ofMillis(400);
+            case DISCARD, UNDO, SET_ASIDE, SERVE, RETURN, OPEN, FORCE, EXTENSIONS, CLEAN -> Duration.ofMillis(400);
         };
     }
 

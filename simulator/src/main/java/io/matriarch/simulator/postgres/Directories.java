@@ -85,6 +85,7 @@ final class Directories implements OperationFiles {
     /** Returns why it failed. */
     private Optional<String> run(UpgradeMessage.Order order, Optional<DataFiles> files) {
         return switch (order.step()) {
+            case SERVE, RETURN, OPEN, FORCE -> throw new IllegalStateException("logical links are not simulated");
             case CHECK -> unlessVersion(order.from());
             case REHEARSE, ANALYZE, EXTENSIONS -> unless(agent.server.isWritable(), "connection refused");
             case UPGRADE -> throw new IllegalArgumentException("begun elsewhere: " + order);

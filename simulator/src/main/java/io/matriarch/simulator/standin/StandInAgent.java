@@ -87,6 +87,7 @@ final class StandInAgent {
                     ToAgent.Cancel _,
                     ToAgent.Confirm _,
                     ToAgent.Upgrade _,
+                    ToAgent.Links _,
                     ToAgent.Retire _ -> {}
         }
     }

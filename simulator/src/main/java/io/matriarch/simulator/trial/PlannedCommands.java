@@ -94,7 +94,7 @@ record PlannedCommands(World world) {
             case UPGRADE_DRY_RUN -> upgrade(false, true);
             case UPGRADE_NO_FALLBACK -> upgrade(true, false);
             case CONFIRM -> new ClusterCommand.UpgradeMajor(new UpgradeRequest.Confirm());
-            case ROLLBACK -> new ClusterCommand.UpgradeMajor(new UpgradeRequest.Rollback());
+            case ROLLBACK -> new ClusterCommand.UpgradeMajor(new UpgradeRequest.Rollback(false));
             case BACKUP -> new ClusterCommand.Backup(BackupType.FULL);
             case RESTORE -> new ClusterCommand.Restore(Optional.empty(), RestoreSpec.to(new RecoveryTarget.EndOfWal()));
             case CHECK -> job(new SideJob.Check());

@@ -64,9 +64,14 @@ public abstract class PlannedCommand extends ChangeCommand {
 
     /** For the few commands that a script has to confirm too. */
     public final void requireConsent(String otherwise) {
-        if (!dryRun && !yes && shell().terminal().keyboard().isEmpty()) {
+        if (lacksConsent()) {
             throw CliFailure.usage(otherwise);
         }
+    }
+
+    /** Whether it is run by a script, without {@code --yes}. */
+    public final boolean lacksConsent() {
+        return !dryRun && !yes && shell().terminal().keyboard().isEmpty();
     }
 
     public final <T extends Planned> T post(ServerClient server, String path, Object body, Class<T> type) {

@@ -84,7 +84,7 @@ public final class AbortCommand extends OperationCommand {
 
     /** A release or a failover that the abort has started has to succeed. */
     @Override
-    boolean onlyHasToEnd(OperationId followed) {
+    public boolean onlyHasToEnd(OperationId followed) {
         return before.stream().anyMatch(running -> running.id().equals(followed.value()));
     }
 }

@@ -21,7 +21,7 @@ public abstract class OperationCommand extends PlannedCommand {
             paramLabel = "DURATION",
             converter = Durations.class,
             description =
-                    "Maximum time to wait, e.g. 90s (default: 2m; 2h for a rolling restart or a minor upgrade, 24h for backup or a major upgrade, 48h for restore). The operation continues on the server.")
+                    "Maximum time to wait, e.g. 90s (default: 2m; 2h for a rolling restart or a minor upgrade, 24h for backup or a major upgrade, 48h for restore or import). The operation continues on the server.")
     private @Nullable Duration timeout;
 
     @Option(names = "--no-wait", description = "Start the operation and return without waiting.")
@@ -79,7 +79,7 @@ public abstract class OperationCommand extends PlannedCommand {
     }
 
     /** Whether the failure of that operation is what the command was for. */
-    boolean onlyHasToEnd(OperationId followed) {
+    public boolean onlyHasToEnd(OperationId followed) {
         return false;
     }
 

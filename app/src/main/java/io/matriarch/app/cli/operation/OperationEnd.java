@@ -28,6 +28,9 @@ import io.matriarch.protocol.event.HandoverEvents.HandoverProgressed;
 import io.matriarch.protocol.event.HandoverEvents.HandoverStarted;
 import io.matriarch.protocol.event.HostEvents.HostSoftwareChanged;
 import io.matriarch.protocol.event.HostEvents.HostWorkChanged;
+import io.matriarch.protocol.event.ImportEvents.ImportAdvanced;
+import io.matriarch.protocol.event.ImportEvents.ImportEnded;
+import io.matriarch.protocol.event.ImportEvents.ImportStarted;
 import io.matriarch.protocol.event.InstanceEvents.DiskStageReached;
 import io.matriarch.protocol.event.InstanceEvents.InstanceAdded;
 import io.matriarch.protocol.event.InstanceEvents.InstanceHealthChanged;
@@ -108,6 +111,9 @@ public sealed interface OperationEnd {
             case MajorUpgradeEnded e ->
                 e.succeeded() ? done(operation, e.operation()) : failed(operation, e.operation(), e.summary());
             case MajorUpgradeStarted _, MajorUpgradeStepEnded _, MajorUpgradeAdvanced _ -> Optional.empty();
+            case ImportEnded e ->
+                e.succeeded() ? done(operation, e.operation()) : failed(operation, e.operation(), e.summary());
+            case ImportStarted _, ImportAdvanced _ -> Optional.empty();
             case SiteSwitchEnded e ->
                 e.succeeded() ? done(operation, e.operation()) : failed(operation, e.operation(), e.summary());
             case SiteSwitchAdvanced _, SiteRoleChanged _ -> Optional.empty();

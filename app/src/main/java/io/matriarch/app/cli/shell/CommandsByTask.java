@@ -12,7 +12,7 @@ public final class CommandsByTask implements IHelpSectionRenderer {
 
     private static final List<Map.Entry<String, String>> GROUPS = List.of(
             Map.entry("Try it", "demo simulate"),
-            Map.entry("Create and remove clusters", "doctor prepare apply adopt release remove"),
+            Map.entry("Create and remove clusters", "doctor prepare apply adopt import release remove"),
             Map.entry("See how they are", "list services activity risk operations"),
             Map.entry("Change the primary", "switchover failover site pause resume"),
             Map.entry("Maintain servers and hosts", "restart reconnect upgrade reinit host schedule abort"),

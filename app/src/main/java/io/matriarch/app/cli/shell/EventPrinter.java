@@ -36,7 +36,7 @@ public final class EventPrinter {
         event.filter(known -> !narrator.isSiteTransition(known))
                 .map(EventSentences::details)
                 .orElse(List.of())
-                .forEach(line -> shell.say(INDENT + line));
+                .forEach(line -> shell.say(INDENT + PlainText.line(line)));
     }
 
     private static String ofAnotherVersion(JsonNode body) {

@@ -30,6 +30,7 @@ import picocli.CommandLine.Parameters;
             "  matriarch upgrade pg-test --at 2027-01-31T02:00+01:00",
             "  matriarch upgrade pg-test --to 18 --dry-run",
             "  matriarch upgrade pg-test --to 18",
+            "  matriarch upgrade pg-test --to 18 --reversible",
             "  matriarch upgrade pg-test --finish",
             "  matriarch upgrade pg-test --rollback --dry-run",
             "",

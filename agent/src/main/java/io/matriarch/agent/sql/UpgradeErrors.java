@@ -1,4 +1,4 @@
-package io.matriarch.agent.upgrade;
+package io.matriarch.agent.sql;
 
 import io.matriarch.agent.system.Redaction;
 import io.matriarch.agent.system.ShortLines;
@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
  * Makes the errors of PostgreSQL's programs fit for an event. A schema has passwords in user mappings, subscriptions and function bodies, so of
  * a server's error only the primary message is kept, up to the first value that it quotes.
  */
-final class UpgradeErrors {
+public final class UpgradeErrors {
 
     private static final int QUOTED_CHARACTERS = 1_500;
     private static final int LINES_PER_FILE = 20;
@@ -30,7 +30,7 @@ final class UpgradeErrors {
     private UpgradeErrors() {}
 
     /** Condenses a program's standard error. What follows a server's first error may be the text of a statement. */
-    static String ofProgram(String errors) {
+    public static String ofProgram(String errors) {
         var messages = new StringBuilder();
         for (var line : errors.lines().toList()) {
             var severity = SEVERITY.matcher(line);
@@ -47,7 +47,7 @@ final class UpgradeErrors {
     }
 
     /** Condenses the text of a server's error. */
-    static String message(String text) {
+    public static String message(String text) {
         var line = text.lines().findFirst().orElse("");
         return Redaction.of(QUOTATION
                 .matcher(line)
@@ -59,7 +59,7 @@ final class UpgradeErrors {
     }
 
     /** The first error in a log, or the first lines of one of pg_upgrade's lists of objects. */
-    static List<String> inFile(Path file) throws IOException {
+    public static List<String> inFile(Path file) throws IOException {
         try (var reader = ShortLines.of(Files.newInputStream(file), QUOTED_CHARACTERS)) {
             return file.toString().endsWith(".txt")
                     ? reader.lines().limit(LINES_PER_FILE).toList()
@@ -72,7 +72,7 @@ final class UpgradeErrors {
     }
 
     /** The end of a text, on one line. */
-    static String brief(String text) {
+    public static String brief(String text) {
         var line = text.lines()
                 .map(Redaction::of)
                 .collect(Collectors.joining(" "))

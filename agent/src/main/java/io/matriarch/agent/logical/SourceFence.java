@@ -1,0 +1,165 @@
+package io.matriarch.agent.logical;
+
+import io.matriarch.agent.postgres.Quoting;
+import io.matriarch.etcd.runtime.Deadline;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Closes the source of an import, and opens it again. Applications may log in as the import's own role, so that one loses CONNECT too, if it
+ * can get back through another database.
+ */
+record SourceFence(Login login, List<String> ignoredRoles, LinkHost host) {
+
+    private static final String NO_PRIVILEGE = "42501";
+
+    /** Without {@code pg_read_all_stats} the type of another role's backend is hidden; autovacuum has no role. */
+    private static final String CLIENTS = """
+            FROM pg_stat_activity JOIN pg_roles r ON r.oid = usesysid WHERE datname = current_database() AND pid NOT IN (SELECT pid FROM pg_stat_replication)
+            AND NOT (usename = current_user AND application_name = 'matriarch')""";
+
+    private String endable() {
+        return CLIENTS
+                + " AND coalesce(backend_type, 'client backend') = 'client backend' AND usename <> ALL (%s)"
+                        .formatted(Session.array(ignoredRoles));
+    }
+
+    private Gate gate(boolean sparesOwnRole) {
+        var own = Stream.of(login.where().user()).filter(_ -> sparesOwnRole);
+        return new Gate(
+                login.where().database(),
+                Stream.concat(own, ignoredRoles.stream()).distinct().toList());
+    }
+
+    /** A session in another database of the source's server, if the role is admitted to one. */
+    Optional<Session> elsewhere() {
+        for (var database : List.of("postgres", "template1")) {
+            try {
+                if (!database.equals(login.where().database())) {
+                    return Optional.of(login.in(database).open());
+                }
+            } catch (IOException refused) {
+                // The access rules may name only the one database.
+            }
+        }
+        return Optional.empty();
+    }
+
+    private boolean hasWayBackIn() {
+        var other = elsewhere();
+        other.ifPresent(Session::close);
+        return other.isPresent();
+    }
+
+    /** Fails if the source could not be closed now. Returns the statements that would reopen it. */
+    List<String> check(Session source) throws IOException {
+        requireClosable(source, hasWayBackIn());
+        return gate(true).reopening(source);
+    }
+
+    private void requireClosable(Session source, boolean closesOwnRole) throws IOException {
+        var objections = source.column("""
+                SELECT DISTINCT CASE
+                    WHEN rolsuper THEN format('the superuser %%I is connected, whom nothing can keep out; end its sessions, or name it with --ignore-role if it does not write', usename)
+                    WHEN NOT pg_has_role(r.oid, 'USAGE') AND NOT pg_has_role('pg_signal_backend', 'USAGE')
+                        THEN format('the sessions of %%I cannot be ended; run GRANT pg_signal_backend TO %%I, or name it with --ignore-role if it does not write', usename, current_user)
+                    WHEN %b AND pg_has_role(r.oid, current_user, 'USAGE')
+                        THEN format('%%I is connected, and would keep CONNECT; let %%I log in to the database postgres too, or stop those clients', usename, current_user)
+                END %s
+                UNION ALL SELECT format('the transaction %%L is prepared; commit it or roll it back', gid) FROM pg_prepared_xacts WHERE database = current_database()
+                UNION ALL SELECT format('the subscription %%1$I writes to the source; run ALTER SUBSCRIPTION %%1$I DISABLE', subname) FROM pg_subscription
+                    WHERE subenabled AND subdbid = (SELECT oid FROM pg_database WHERE datname = current_database())
+                UNION ALL SELECT format('the role %%I of --ignore-role does not exist', name) FROM unnest(%s) name WHERE name NOT IN (SELECT rolname FROM pg_roles)
+                UNION ALL SELECT format('%%I no longer owns the database', current_user) FROM pg_database WHERE datname = current_database() AND NOT pg_has_role(datdba, 'USAGE')""".formatted(!closesOwnRole, endable(), Session.array(ignoredRoles))).stream()
+                .filter(text -> !text.isEmpty())
+                .limit(10)
+                .toList();
+        if (!objections.isEmpty()) {
+            throw new IOException(String.join("; ", objections));
+        }
+    }
+
+    /** What {@link #close} has to run. Fails if {@code recorded} would not undo it. */
+    String closing(Session source, List<String> recorded) throws IOException {
+        var closesOwnRole = hasWayBackIn();
+        requireClosable(source, closesOwnRole);
+        if (!gate(true).reopening(source).equals(recorded)) {
+            throw new IOException("the source's grants or settings are no longer as they were recorded");
+        }
+        return gate(!closesOwnRole).closing(source);
+    }
+
+    /** Afterwards no client is connected, and no transaction writes. */
+    void close(Session source, String closing, Deadline deadline) throws IOException {
+        source.execute("SET statement_timeout = %d"
+                .formatted(Math.max(1, deadline.left().toMillis())));
+        source.execute(closing);
+        Gate.awaitLogins(source, host, deadline);
+        requireClosable(source, true);
+        var ending = "SELECT pg_terminate_backend(pid) " + endable() + " AND NOT rolsuper";
+        if (!host.until(
+                deadline,
+                Duration.ofMillis(2),
+                () -> source.rows(ending).isEmpty() && writers(source).isEmpty())) {
+            throw new IOException("sessions or transactions at the source have not ended in time");
+        }
+    }
+
+    /** Fails if a session or a transaction has appeared at the closed source. */
+    void requireQuiet(Session source) throws IOException {
+        requireClosable(source, true);
+        if (!writers(source).isEmpty()) {
+            throw new IOException("a transaction writes to the closed source");
+        }
+    }
+
+    private static List<String> writers(Session source) throws IOException {
+        return source.column("""
+                SELECT pid FROM pg_stat_activity WHERE datname = current_database() AND backend_xid IS NOT NULL AND usename IS NOT NULL AND pid <> pg_backend_pid()""");
+    }
+
+    /** A closing whose outcome is unknown must not commit afterwards, so its session is ended first. */
+    void reopen(List<String> reopening) throws IOException {
+        try (var session = anywhere()) {
+            var ending = """
+                    SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = %s AND usename = current_user
+                    AND application_name = 'matriarch' AND state <> 'idle' AND pid <> pg_backend_pid()""".formatted(Quoting.literal(login.where().database()));
+            if (!host.until(
+                    host.waiting().deadline(Duration.ofSeconds(30)),
+                    Duration.ofMillis(10),
+                    () -> session.rows(ending).isEmpty())) {
+                throw new IOException("the session that has closed the source does not end");
+            }
+            session.execute(Gate.tolerant(reopening));
+        }
+    }
+
+    /** A session on the source's server, whether or not the database is closed. */
+    Session anywhere() throws IOException {
+        var other = elsewhere();
+        return other.isPresent() ? other.get() : login.open();
+    }
+
+    /** A session in the database. If that is closed, the role has CONNECT only while it logs in. */
+    Session enter() throws IOException {
+        try {
+            return login.open();
+        } catch (Session.Failure refused) {
+            if (!refused.is(NO_PRIVILEGE)) {
+                throw refused;
+            }
+            try (var other = elsewhere().orElseThrow(() -> refused)) {
+                var database = Quoting.identifier(login.where().database());
+                other.execute("GRANT CONNECT ON DATABASE %s TO CURRENT_USER".formatted(database));
+                try {
+                    return login.open();
+                } finally {
+                    other.execute("REVOKE CONNECT ON DATABASE %s FROM CURRENT_USER".formatted(database));
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** The routes of imports. */
+@NullMarked
+package io.matriarch.orchestrator.logical;
+
+import org.jspecify.annotations.NullMarked;
