@@ -510,6 +510,74 @@ export interface Hosts {
   plans?: Plan[];
 }
 
+/** The import of one database. Its figures are absent while the primary's agent does not report. */
+export interface Import {
+  /** Of the operation that started it. */
+  id: string;
+  /** Of the command that runs on it, or ran last. */
+  operation: string;
+  database: string;
+  /** Its host and port. */
+  source: string;
+  /** `following` is the one from which it can be switched. */
+  phase: "checking" | "copying" | "following" | "verifying" | "preparing" | "switching" | "opening" | "reopening" | "switched" | "cleaning-up";
+  since: string;
+  waitsFor: string;
+  tables?: number;
+  /** Of those that are being copied or compared. */
+  tablesDone?: number;
+  /** The size of the database at the source. */
+  sourceBytes?: number;
+  /** Its size in this cluster. */
+  targetBytes?: number;
+  /** Of the source's WAL, which is not applied yet. */
+  lagBytes?: number;
+  /** Of WAL that the slot keeps at the source. */
+  retainedBytes?: number;
+  /** Whether a valid comparison exists. */
+  compared: boolean;
+  /** What holds it up, and may pass. */
+  trouble?: string;
+  /** What blocks a switch. */
+  broken?: string;
+}
+
+/** Names an import. */
+export interface ImportRequest {
+  /** May be absent while only one is imported. */
+  database?: string;
+}
+
+/** Starts the import of one database. */
+export interface ImportStartRequest {
+  /** `postgresql://USER@HOST[:PORT]/DATABASE`, optionally with `sslmode` and `sslrootcert`. */
+  from: string;
+  /** Of that user; it is stored encrypted until the import has ended. */
+  password?: string;
+  /** How many tables are copied at once; 4 by default. */
+  jobs?: number;
+  /** The owners whose code may run as the superuser. */
+  trust?: string[];
+  /** The tables that arrive empty, each as `schema.table`. */
+  skipTables?: string[];
+  /** The schemas that are left out. */
+  skipSchemas?: string[];
+  /** Accept that the two databases have different locales. */
+  acceptLocale?: boolean;
+  /** End after the check, which lists the obstacles. */
+  dryRun?: boolean;
+}
+
+/** Switches from the source to this cluster. */
+export interface ImportSwitchRequest {
+  /** May be absent while only one is imported. */
+  database?: string;
+  /** The roles that do not write, and whose sessions at the source are left alone. */
+  ignoreRoles?: string[];
+  /** After which the source is reopened instead; 10 by default. */
+  maxPauseSeconds?: number;
+}
+
 /** A period in which the primary failed, was suspected, or was changed or restarted on purpose. */
 export interface Incident {
   /** Sequence number of its first event. */
@@ -643,6 +711,8 @@ export interface MajorUpgradeRequest {
   resetSubscriptions?: boolean;
   /** The roles whose code may run as the superuser while the schema is restored. */
   trust?: string[];
+  /** Let the fallback follow the new primary, so that a rollback keeps every write. */
+  reversible?: boolean;
 }
 
 /** One member. */
@@ -1006,6 +1076,7 @@ export interface ReplayedClusterState {
   terminations?: ReplayedTermination[];
   consumers?: ReplayedConsumerFinding[];
   incarnations?: Record<string, number>;
+  imports?: ReplayedImport[];
 }
 
 export interface ReplayedConsumerFinding {
@@ -1172,6 +1243,36 @@ export interface ReplayedHostWork {
 
 export type ReplayedHostWorkPhase = "BUILDING" | "QUEUED" | "SWITCHING" | "LEAVING" | "STOPPING" | "DRAINED" | "PATCHING" | "PATCHED" | "REBOOTING" | "RETURNING" | "ENDED";
 
+export interface ReplayedImport {
+  id: string;
+  operation: string;
+  plan: ReplayedImportPlan;
+  step: ReplayedLinkStep;
+  serial: number;
+  since: string;
+  records: ReplayedImportRecords;
+  failure?: string;
+}
+
+export interface ReplayedImportPlan {
+  source: ReplayedLinkSource;
+  secret: string;
+  jobs: number;
+  trusted: string[];
+  skippedTables: string[];
+  skippedSchemas: string[];
+  acceptsLocale: boolean;
+  dryRun: boolean;
+}
+
+export interface ReplayedImportRecords {
+  openTarget: string[];
+  kept: string[];
+  reopenSource: string[];
+  ignoredRoles: string[];
+  maxPause: string;
+}
+
 export interface ReplayedInstanceSpec {
   id: InstanceId;
   address: string;
@@ -1334,6 +1435,17 @@ export interface ReplayedLeadershipChangeSwitchover {
 }
 
 export type ReplayedLifecycle = "UNKNOWN" | "MANAGED" | "LEAVING" | "REMOVED";
+
+export interface ReplayedLinkSource {
+  host: string;
+  port: number;
+  database: string;
+  user: string;
+  sslMode: ReplayedSslMode;
+  rootCertificate?: string;
+}
+
+export type ReplayedLinkStep = "CHECK" | "COPY" | "FOLLOW" | "VERIFY" | "PREPARE" | "FENCE" | "OPEN" | "REOPEN" | "SWITCHED" | "FINISH" | "CLEAN" | "ABORT";
 
 export interface ReplayedListenSpec {
   addresses: string[];
@@ -1689,6 +1801,8 @@ export interface ReplayedSoftwareCollation {
   builtWith?: string;
 }
 
+export type ReplayedSslMode = "DISABLE" | "PREFER" | "REQUIRE" | "VERIFY_CA" | "VERIFY_FULL";
+
 export interface ReplayedStandbyRecord {
   epoch: number;
   current: ReplayedStandbySet;
@@ -1742,9 +1856,10 @@ export type ReplayedTuningSpecKind = "oltp" | "olap" | "crit" | "tiny";
 export interface ReplayedUpgradeConsent {
   trusted: string[];
   resetSubscriptions: boolean;
+  reversible?: boolean;
 }
 
-export type ReplayedUpgradePhase = "CHECKING" | "REHEARSING" | "STOPPING" | "UPGRADING" | "LINKING" | "STARTING" | "ANALYZING" | "EXTENSIONS" | "BACKUP" | "UNCONFIRMED" | "CONFIRMING" | "ABORTING" | "ROLLING_BACK" | "RESTARTING" | "CLOSING";
+export type ReplayedUpgradePhase = "CHECKING" | "REHEARSING" | "STOPPING" | "UPGRADING" | "LINKING" | "STARTING" | "ANALYZING" | "EXTENSIONS" | "BACKUP" | "UNCONFIRMED" | "CONFIRMING" | "ABORTING" | "COMPARING" | "CATCHING_UP" | "ROLLING_BACK" | "RESTARTING" | "CLOSING";
 
 export interface ReplayedUpgradePlan {
   from: number;
@@ -1756,7 +1871,7 @@ export interface ReplayedUpgradePlan {
   consent?: ReplayedUpgradeConsent;
 }
 
-export type ReplayedUpgradeStep = "CHECK" | "REHEARSE" | "UPGRADE" | "VERIFY" | "LINK" | "DISCARD" | "UNDO" | "SET_ASIDE" | "ANALYZE" | "EXTENSIONS" | "CLEAN";
+export type ReplayedUpgradeStep = "CHECK" | "REHEARSE" | "UPGRADE" | "VERIFY" | "LINK" | "DISCARD" | "UNDO" | "SET_ASIDE" | "SERVE" | "RETURN" | "OPEN" | "FORCE" | "ANALYZE" | "EXTENSIONS" | "CLEAN";
 
 export interface ReplayedUpgradedData {
   system: string;
@@ -1890,6 +2005,13 @@ export interface Risk {
 
 /** What a caller of the API may do. Each role includes those before it. */
 export type Role = "viewer" | "operator" | "admin";
+
+/** The body of a major upgrade's rollback. */
+export interface RollbackRequest {
+  /** For a reversible upgrade: accept the loss of what has not arrived at the fallback. */
+  force?: boolean;
+  dryRun?: boolean;
+}
 
 /** Current state of an instance. */
 export interface Row {
