@@ -226,6 +226,16 @@ test("an aborted upgrade, handover, etcd move or site switch ends with the sente
   assert.equal(outcomeOf(answer, [step], cluster("pg")), "running");
 });
 
+test("a command of an import runs until its own end, although the cluster does not list it", () => {
+  const answer = { operation: "op-1", sequence: 8 };
+  const step = { sequence: 9, at: "", text: "comparing", type: "import-advanced", operation: "op-1" };
+  const last = { ...step, sequence: 10, type: "import-ended" };
+  const later = { ...cluster("pg"), sequence: 10 };
+  assert.equal(outcomeOf(answer, [step], cluster("pg")), "running");
+  assert.equal(outcomeOf(answer, [step, { ...last, operation: "op-2" }], later), "running");
+  assert.equal(outcomeOf(answer, [step, last], later), "ended");
+});
+
 test("a backup is awaited until one is listed that has ended after the command", () => {
   const answer = {
     sequence: 9,

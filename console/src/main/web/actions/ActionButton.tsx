@@ -16,7 +16,7 @@ export function ActionButton({ action, stale, onOpen }: Props) {
     <button
       disabled={obstacle !== undefined}
       title={obstacle}
-      aria-label={action.instance && `${action.label} ${subjectOf(action)}`}
+      aria-label={subjectOf(action) && `${action.label} ${subjectOf(action)}`}
       onClick={() => onOpen(action)}
     >
       {action.label}

@@ -1,6 +1,7 @@
 import type { ReactNode } from "react";
-import type { Answer, Backup, Cluster, OperationExit } from "../api/types";
+import type { Answer, Backup, Cluster, Import, OperationExit } from "../api/types";
 import { toneOf } from "../fleet/health";
+import { plainLine } from "../parts/text";
 
 /** What the page behind a dialog shows. */
 export interface Shown {
@@ -14,6 +15,8 @@ export interface Action {
   /** Below /v1/clusters/{name}, as in openapi.json. */
   route: string;
   instance?: string;
+  /** The database whose import it acts on. */
+  imported?: string;
   /** The session on that instance. */
   session?: {
     pid: number;
@@ -36,8 +39,8 @@ export interface Action {
 }
 
 /** What the command acts on, unless that is the cluster. */
-export const subjectOf = ({ instance, session }: Action) =>
-  session ? `session ${session.pid} on ${instance}` : instance;
+export const subjectOf = ({ instance, session, imported }: Action) =>
+  session ? `session ${session.pid} on ${instance}` : imported ? `the import of ${plainLine(imported)}` : instance;
 
 const replicas = (cluster: Cluster) => cluster.rows.filter((row) => row.instance !== cluster.leader);
 
@@ -107,6 +110,17 @@ export const reinit = (instance: string): Action => ({
   destructive: true,
   awaited: healthOfInstance(instance),
 });
+
+/** The commands that its phase allows. Its abort is an exit of its operation. */
+export function importActions({ phase, database }: Import): Action[] {
+  const labels = phase === "following" ? ["Verify", "Switch"] : phase === "switched" ? ["Finish"] : [];
+  return labels.map((label) => ({
+    label,
+    route: `/imports/${label.toLowerCase()}`,
+    imported: database,
+    body: { database },
+  }));
+}
 
 export const abort = (exit: OperationExit): Action => ({
   label: exit.abort?.force ? "Force" : "Abort",

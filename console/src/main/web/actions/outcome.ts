@@ -26,7 +26,13 @@ type Accepted = Pick<Answer, "operation" | "sequence">;
 export const failureOf = ({ operation }: Accepted, lines: HistoryLine[]) =>
   lines.find((line) => line.operation === operation && /-(failed|abandoned)$/.test(line.type));
 
-const ENDINGS = new Set(["major-upgrade-ended", "handover-ended", "etcd-move-ended", "site-switch-ended"]);
+const ENDINGS = new Set([
+  "major-upgrade-ended",
+  "handover-ended",
+  "etcd-move-ended",
+  "site-switch-ended",
+  "import-ended",
+]);
 
 /** The last event of an operation that has one type of event for success and failure. Only its text tells which. */
 export const endingOf = ({ operation }: Accepted, lines: HistoryLine[]) =>
@@ -47,6 +53,8 @@ export function outcomeOf(answer: Accepted, lines: HistoryLine[], cluster: Clust
   if (failureOf(answer, lines)) return "failed";
   const end = lines.find((line) => line.operation === operation && line.type.endsWith("-completed"));
   if (end) return cluster.sequence >= end.sequence ? "completed" : "running";
+  // `cluster.operations` lists no import. Each command that advances one ends with "import-ended".
+  if (lines.some((line) => line.operation === operation && line.type === "import-advanced")) return "running";
   const allRead = cluster.sequence >= sequence && (lines.at(-1)?.sequence ?? 0) >= cluster.sequence;
   return allRead && !cluster.operations.some(({ id }) => id === operation) ? "unknown" : "running";
 }

@@ -5,6 +5,7 @@ import { useResource } from "../api/resource";
 import type { Cluster, RunningOperations } from "../api/types";
 import { Badge, Card, Table } from "../parts/common";
 import { capitalized, dateTime, seconds, words } from "../parts/format";
+import { ImportCards } from "./ImportCards";
 
 /** Shown only while an operation runs. */
 export function Operations({ cluster, button }: { cluster: Cluster; button: (action: Action) => ReactNode }) {
@@ -14,9 +15,18 @@ export function Operations({ cluster, button }: { cluster: Cluster; button: (act
   });
   if (!data?.operations.length) return null;
   return (
+    <>
+      <OperationsCard operations={data.operations} button={button} />
+      {data.operations.some(({ kind }) => kind === "import") && <ImportCards cluster={cluster} button={button} />}
+    </>
+  );
+}
+
+function OperationsCard({ operations, button }: RunningOperations & { button: (action: Action) => ReactNode }) {
+  return (
     <Card title="Operations">
       <Table columns={["Operation", "Phase", "Age", "Waits for", "Deadline", "Exits"]}>
-        {data.operations.map((operation) => (
+        {operations.map((operation) => (
           <tr key={operation.id}>
             <th scope="row">
               {capitalized(operation.description)}
