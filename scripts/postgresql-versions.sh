@@ -42,6 +42,6 @@ conda_postgresql() { # VERSION
 install_conda_postgresql() { # VERSION
     command -v micromamba >/dev/null || die "PostgreSQL $1 is missing: install postgresql-$1, or micromamba to get it from conda-forge"
     say "installing PostgreSQL $1 from conda-forge into $POSTGRESQL_CACHE/$1" >&2
-    (umask 022 && micromamba create --quiet --yes --always-copy --prefix "$POSTGRESQL_CACHE/$1" --channel conda-forge "postgresql=$1") >&2 ||
+    (umask 022 && micromamba create --quiet --yes --always-copy --prefix "$POSTGRESQL_CACHE/$1" --channel conda-forge "postgresql=$1" tzdata) >&2 ||
         die "PostgreSQL $1 could not be installed from conda-forge"
 }

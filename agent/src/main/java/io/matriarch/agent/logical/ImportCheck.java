@@ -298,7 +298,7 @@ final class ImportCheck {
                 found.add(LinkFinding.obstacle(
                         "the extension %s is not installed on the primary's host; declare it in pg_extensions"
                                 .formatted(name)));
-            } else if (!needsSuperuser && !available.contains(List.of(name, "t"))) {
+            } else if (!(needsSuperuser && plan.trusted().containsAll(owners)) && !available.contains(List.of(name, "t"))) {
                 found.add(LinkFinding.obstacle(
                         "only a superuser can create the extension %s; declare it for the database, or run in the target"
                                 .formatted(name),

@@ -1,5 +1,6 @@
 package io.matriarch.agent.logical;
 
+import org.jspecify.annotations.Nullable;
 import io.matriarch.agent.postgres.Quoting;
 import io.matriarch.agent.system.ServerProcesses;
 import io.matriarch.core.text.Amounts;
@@ -20,6 +21,7 @@ import java.util.stream.Collectors;
 final class ImportWork implements LinkWork {
 
     static final String NO_DATABASE = "3D000";
+    private static final String NO_PRIVILEGE = "42501";
 
     /** An agent that was frozen for longer leaves the source to the orchestrator, which may have closed it again. */
     private static final Duration REOPENS_FOR = Duration.ofSeconds(30);
@@ -29,6 +31,9 @@ final class ImportWork implements LinkWork {
     private final LinkStatus status;
     private final Link link;
     private volatile Optional<Duration> pause = Optional.empty();
+
+    /** The one that has closed the source. No other may get in, so it is kept for the cleanup. */
+    private volatile @Nullable Session lastSession;
 
     ImportWork(Context context, LinkHost host) {
         this.context = context;
@@ -140,12 +145,7 @@ final class ImportWork implements LinkWork {
                 target.awaitStandbys(admin);
                 return Result.done("%d tables are copied".formatted(tables));
             } catch (IOException failed) {
-                try {
-                    admin.execute("ROLLBACK");
-                } catch (IOException targetLost) {
-                    throw new Unfinished(failed);
-                }
-                throw failed;
+                throw admin.isAlive() ? failed : new Unfinished(failed);
             }
         }
     }
@@ -203,8 +203,10 @@ final class ImportWork implements LinkWork {
     private Result fence(LinkOrder order) throws IOException {
         var records = imported().records();
         var fence = fence();
-        try (var source = login().open();
-                var admin = target().admin()) {
+        closeLastSession();
+        var source = login().open();
+        lastSession = source;
+        try (var admin = target().admin()) {
             link.requireOnlyWriter(source, admin);
             var closing = fence.closing(source, records.reopenSource());
             var deadline = host.waiting().deadline(records.maxPause());
@@ -257,6 +259,7 @@ final class ImportWork implements LinkWork {
     }
 
     private Result reopen() throws IOException {
+        closeLastSession();
         fence().reopen(imported().records().reopenSource());
         return Result.done("");
     }
@@ -267,23 +270,45 @@ final class ImportWork implements LinkWork {
                 throw new IOException(
                         "a failover has lost the switch, and the target is closed again; reopen the source with the SQL in the events");
             }
-            try (var source = fence().enter()) {
-                if (isChecked && link.subscription().exists(admin)) {
-                    requireNoLaterWrites(source, link.subscription().applied(admin));
-                }
-                link.publication().drop(source, host);
-            } catch (Session.Failure failed) {
-                if (!failed.is(NO_DATABASE)) {
-                    throw failed;
-                }
-            } finally {
-                if (!isChecked) {
-                    removeFromTarget(admin);
-                }
+            if (!isChecked) {
+                removeFromTarget(admin);
             }
+            var left = cleanSource(admin, isChecked);
             removeFromTarget(admin);
+            return Result.done("finished; the source stays closed, and " + left);
         }
-        return Result.done("finished; the source has no slot or publication of it, and stays closed");
+    }
+
+    /** Granting CONNECT even for a moment would let in an application that uses the same role, and its writes would be lost. */
+    private String cleanSource(Session admin, boolean isChecked) throws IOException {
+        var publication = link.publication();
+        try {
+            if (lastSession == null || !lastSession.within(Session.USUAL).isAlive()) {
+                closeLastSession();
+                lastSession = login().open();
+            }
+        } catch (Session.Failure refused) {
+            if (refused.is(NO_DATABASE)) {
+                return "has no such database";
+            }
+            try (var other = fence().elsewhere().filter(_ -> refused.is(NO_PRIVILEGE)).orElseThrow(() -> refused)) {
+                publication.dropSlot(other, host);
+            }
+            return "has no slot of it. The session that had closed it is gone, so later writes there were not looked for, and a superuser has to run DROP PUBLICATION "
+                    + publication.name();
+        }
+        var source = lastSession;
+        source.execute("SET statement_timeout = 0");
+        if (isChecked && link.subscription().exists(admin)) {
+            requireNoLaterWrites(source, link.subscription().applied(admin));
+        }
+        publication.drop(source, host);
+        return "has no slot or publication of it";
+    }
+
+    private void closeLastSession() {
+        Optional.ofNullable(lastSession).ifPresent(Session::close);
+        lastSession = null;
     }
 
     /** A message of pgoutput begins with a letter for its kind. */
@@ -376,6 +401,7 @@ final class ImportWork implements LinkWork {
     @Override
     public void end() throws IOException {
         link.close();
+        closeLastSession();
         endPrograms();
     }
 }

@@ -172,9 +172,14 @@ record Publication(String name, String slot, Scope scope) {
     }
 
     void drop(Session source, LinkHost host) throws IOException {
+        dropSlot(source, host);
+        source.execute("DROP PUBLICATION IF EXISTS " + name);
+    }
+
+    /** The session may be in any database. */
+    void dropSlot(Session source, LinkHost host) throws IOException {
         release(source, host);
         source.execute("SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE slot_name = "
                 + Quoting.literal(slot));
-        source.execute("DROP PUBLICATION IF EXISTS " + name);
     }
 }

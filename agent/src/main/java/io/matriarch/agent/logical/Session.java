@@ -25,13 +25,13 @@ final class Session implements AutoCloseable {
     /** For statements whose time grows with the data. */
     static final Duration SLOW = Duration.ofHours(24);
 
-    private static final Duration USUAL = Duration.ofMinutes(2);
+    static final Duration USUAL = Duration.ofMinutes(2);
 
     /** Both sides have to print a row alike, whatever their versions and their owners' settings. */
     private static final String SETTINGS = """
             SET search_path = pg_catalog, pg_temp; SET ROLE NONE;
             SELECT set_config(name, value, false) FROM (VALUES
-                ('row_security', 'off'), ('IntervalStyle', 'postgres'), ('TimeZone', 'UTC'), ('extra_float_digits', '3'),
+                ('row_security', 'off'), ('IntervalStyle', 'postgres'), ('TimeZone', 'GMT'), ('extra_float_digits', '3'),
                 ('bytea_output', 'hex'), ('lc_monetary', 'C'), ('standard_conforming_strings', 'on'), ('quote_all_identifiers', 'off'),
                 ('default_transaction_read_only', 'off'), ('default_transaction_isolation', 'read committed'), ('jit', 'off'),
                 ('statement_timeout', '0'), ('lock_timeout', '1min'), ('transaction_timeout', '0'), ('idle_session_timeout', '0'),
@@ -155,6 +155,15 @@ final class Session implements AutoCloseable {
 
     boolean holds(String sql) throws IOException {
         return value(sql).equals("t");
+    }
+
+    boolean isAlive() {
+        try {
+            execute("ROLLBACK");
+            return true;
+        } catch (IOException lost) {
+            return false;
+        }
     }
 
     int version() throws IOException {

@@ -14,8 +14,6 @@ import java.util.stream.Stream;
  */
 record SourceFence(Login login, List<String> ignoredRoles, LinkHost host) {
 
-    private static final String NO_PRIVILEGE = "42501";
-
     /** Without {@code pg_read_all_stats} the type of another role's backend is hidden; autovacuum has no role. */
     private static final String CLIENTS = """
             FROM pg_stat_activity JOIN pg_roles r ON r.oid = usesysid WHERE datname = current_database() AND pid NOT IN (SELECT pid FROM pg_stat_replication)
@@ -141,25 +139,5 @@ record SourceFence(Login login, List<String> ignoredRoles, LinkHost host) {
     Session anywhere() throws IOException {
         var other = elsewhere();
         return other.isPresent() ? other.get() : login.open();
-    }
-
-    /** A session in the database. If that is closed, the role has CONNECT only while it logs in. */
-    Session enter() throws IOException {
-        try {
-            return login.open();
-        } catch (Session.Failure refused) {
-            if (!refused.is(NO_PRIVILEGE)) {
-                throw refused;
-            }
-            try (var other = elsewhere().orElseThrow(() -> refused)) {
-                var database = Quoting.identifier(login.where().database());
-                other.execute("GRANT CONNECT ON DATABASE %s TO CURRENT_USER".formatted(database));
-                try {
-                    return login.open();
-                } finally {
-                    other.execute("REVOKE CONNECT ON DATABASE %s FROM CURRENT_USER".formatted(database));
-                }
-            }
-        }
     }
 }

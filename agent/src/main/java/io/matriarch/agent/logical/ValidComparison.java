@@ -99,7 +99,7 @@ final class ValidComparison implements AutoCloseable {
         try {
             known.watcher().until(deadline).execute(Link.SYNCHRONOUS_COMMIT);
         } finally {
-            known.watcher().within(Duration.ofMinutes(2));
+            known.watcher().within(Session.USUAL);
             lock.unlock();
         }
     }
