@@ -39,6 +39,7 @@ public record LinkSource(
         var options = new TreeMap<String, String>();
         Optional.ofNullable(parts.group("query")).stream()
                 .flatMap(Pattern.compile("&")::splitAsStream)
+                .filter(pair -> !pair.isEmpty())
                 .map(pair -> pair.split("=", 2))
                 .forEach(pair -> options.put(pair[0], pair.length == 2 ? decoded(pair[1], 1_000) : ""));
         var mode = SslMode.of(options.getOrDefault("sslmode", "prefer"))
@@ -66,6 +67,7 @@ public record LinkSource(
         Require.that(
                 !text.matches(".*%(?![0-9A-Fa-f]{2}).*"), "a percent sign in the URL must be written as %s", "%25");
         var value = URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
+        Require.that(!value.contains("\uFFFD"), "the percent escapes in the URL must be UTF-8");
         Require.that(
                 value.getBytes(StandardCharsets.UTF_8).length <= mostBytes && value.matches("\\P{Cc}*"),
                 "a name in the URL has a control character, or more than %s bytes",
