@@ -4,7 +4,6 @@ import io.matriarch.core.decision.ClusterCondition;
 import io.matriarch.core.decision.CommandDecider;
 import io.matriarch.core.decision.Decision;
 import io.matriarch.core.decision.DecisionContext;
-import io.matriarch.core.decision.LostHosts;
 import io.matriarch.core.decision.OperationEndings;
 import io.matriarch.core.decision.Requested;
 import io.matriarch.core.observation.CascadingReplication;
@@ -205,9 +204,7 @@ public final class MajorUpgradeDecider {
 
     /** With a member lost, the steps after the start may wait for the fallback's acknowledgements, so it is let in ahead of their end. */
     private Decision confirm(MajorUpgrade upgrade) {
-        var fallback =
-                upgrade.plan().fallback().filter(id -> upgrade.holds(id) && LostHosts.isUntouched(upgrade, id)).stream()
-                        .toList();
+        var fallback = upgrade.keptFallback().stream().toList();
         var isEarly = upgrade.phase() != UpgradePhase.UNCONFIRMED;
         if (isEarly
                 && (fallback.isEmpty()

@@ -323,7 +323,7 @@ public final class MajorUpgradeProgress {
                         plan.to(),
                         upgrade.failure().map(why -> ", but " + why).orElse(""));
         var succeeded = upgrade.failure().isEmpty();
-        var fallback = plan.fallback().filter(id -> upgrade.holds(id) && LostHosts.isUntouched(upgrade, id));
+        var fallback = upgrade.keptFallback();
         if (fallback.isEmpty() && plan.fallback().flatMap(state::instance).isPresent() && succeeded) {
             return List.of(move(UpgradePhase.CONFIRMING).at(now, "waiting for the former fallback to stream"));
         }
@@ -337,7 +337,9 @@ public final class MajorUpgradeProgress {
                                 fallback.map(id -> "%s %s on PostgreSQL %s as the fallback"
                                                 .formatted(
                                                         id,
-                                                        plan.reversible() ? "follows the primary" : "stays stopped",
+                                                        plan.reversible() && upgrade.hasDone(id, UpgradeStep.VERIFY)
+                                                                ? "follows the primary"
+                                                                : "stays stopped",
                                                         plan.from()))
                                         .orElse("keeping the old data directories")),
                 new MajorUpgradeEnded(

@@ -100,6 +100,16 @@ public record MajorUpgrade(
                 .anyMatch(step -> hasDone(member, step));
     }
 
+    /** The fallback, while it is held on the old version. A cancelled rollback may have left the end of its link unanswered, or failed. */
+    public Optional<InstanceId> keptFallback() {
+        return plan.fallback()
+                .filter(this::holds)
+                .filter(id -> hasOldVersion(id)
+                        || Stream.of(UpgradeStep.OPEN, UpgradeStep.FORCE)
+                                .anyMatch(step -> orders.get(id) == step
+                                        || result(id, step).isPresent()));
+    }
+
     public boolean holds(InstanceId instance) {
         return held.contains(instance);
     }
