@@ -216,6 +216,7 @@ record DataEffects(PlanDraft plan) {
             var upgrade = plan.state().majorUpgrade().orElseThrow().plan();
             plan.step(
                     "compare the fallback unless a comparison is valid, stop the primary, and wait for its last write");
+            upgrade.fallback().ifPresent(id -> plan.step("stop the other members, and promote %s", id));
             plan.clients(
                     "PgBouncer holds its clients until the fallback accepts writes, and other connections are closed");
             plan.before.members(_ -> true).forEach(sessions()::drain);
