@@ -131,6 +131,7 @@ class ConfigurationTest {
                         "host all postgres 10.10.10.12/32 scram-sha-256",
                         "host all postgres all reject",
                         "host replication,all replicator 10.10.10.11/32 scram-sha-256",
+                        "host all +matriarch_link 10.10.10.11/32 scram-sha-256",
                         "host replication,all replicator all reject",
                         "host all all 10.0.0.0/8 scram-sha-256")
                 .noneMatch(line -> line.contains("replicator 127."));

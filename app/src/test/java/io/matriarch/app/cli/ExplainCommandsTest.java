@@ -155,7 +155,7 @@ class ExplainCommandsTest {
         assertThat(matriarch("sla", "pg-test", "--since", "1h", "--until", "2h").err())
                 .contains("until must not be before since");
         assertThat(matriarch("events", "pg-test", "--type", "fail").err())
-                .contains("--type 'fail'", "failover, handover, host, instance");
+                .contains("--type 'fail'", "failover, handover, host, import, instance");
 
         assertThat(api.clusters.commands()).isEmpty();
     }

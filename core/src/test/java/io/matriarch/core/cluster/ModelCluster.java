@@ -12,13 +12,16 @@ import io.matriarch.core.handover.HandoverProgress.Next;
 import io.matriarch.core.handover.HandoverProgress.Outcome;
 import io.matriarch.core.handover.HandoverRecovery;
 import io.matriarch.core.leadership.ModelHost;
+import io.matriarch.core.logical.ImportProgress;
 import io.matriarch.core.observation.LeaderWatch.LeaderKey;
 import io.matriarch.core.observation.Observations;
 import io.matriarch.core.observation.ReportIntake;
 import io.matriarch.core.observation.StoredStandbys;
 import io.matriarch.core.observation.Timings;
+import io.matriarch.core.testing.ModelLinks;
 import io.matriarch.core.testing.Scene;
 import io.matriarch.core.upgrade.UpgradeOrders;
+import io.matriarch.core.upgrade.WayBack;
 import io.matriarch.protocol.agent.Assignment;
 import io.matriarch.protocol.backup.BackupSpec;
 import io.matriarch.protocol.command.ClusterCommand;
@@ -33,6 +36,9 @@ import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.leadership.StandbyName;
 import io.matriarch.protocol.leadership.StandbyRecord;
 import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.logical.LinkOrder;
+import io.matriarch.protocol.logical.LinkReport;
+import io.matriarch.protocol.logical.LinkStep;
 import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.report.Condition;
 import io.matriarch.protocol.report.DatabaseObjectsReport;
@@ -54,6 +60,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 
 /** The real decisions, with hosts that do at once what they are told. It can be copied, so that a test tries many futures of one moment. */
 public final class ModelCluster {
@@ -71,6 +78,8 @@ public final class ModelCluster {
     private Optional<StoredStandbys> standbys = Optional.empty();
     private long counter;
     private BiFunction<DecisionContext, AgentReport, AgentReport> reporting = (_, report) -> report;
+
+    private Function<LinkOrder, LinkReport> linking = ModelLinks::succeeding;
 
     private ModelCluster() {}
 
@@ -111,6 +120,7 @@ public final class ModelCluster {
         copy.standbys = standbys;
         copy.counter = counter;
         copy.reporting = reporting;
+        copy.linking = linking;
         return copy;
     }
 
@@ -126,6 +136,12 @@ public final class ModelCluster {
     public ModelCluster reporting(BiFunction<DecisionContext, AgentReport, AgentReport> change) {
         var earlier = reporting;
         reporting = (context, report) -> change.apply(context, earlier.apply(context, report));
+        return this;
+    }
+
+    /** How agents answer the orders for their logical links from now on. */
+    public ModelCluster linking(Function<LinkOrder, LinkReport> answer) {
+        linking = answer;
         return this;
     }
 
@@ -225,6 +241,8 @@ public final class ModelCluster {
         members.stream().filter(host -> !host.lost).forEach(this::act);
         observeEtcd();
         members.forEach(this::report);
+        ImportProgress.orders(context()).forEach((id, orders) -> orders.forEach(order -> reportLink(id, order)));
+        WayBack.of(context()).ifPresent(back -> back.order().ifPresent(order -> reportLink(back.fallback(), order)));
         assertThat(hosts.values().stream().filter(ModelHost::runsAsPrimary).count())
                 .as("primaries")
                 .isLessThan(2);
@@ -378,6 +396,17 @@ public final class ModelCluster {
                     Optional.of(List.of(Condition.of(Condition.Code.HANDS_OFF, AgentReport.HANDS_OFF))));
         }
         observed = ReportIntake.add(state, observed, host.id, reporting.apply(context(), report), now);
+    }
+
+    /** A fallback gets the last writes only from a primary that runs for it alone. */
+    private void reportLink(InstanceId id, LinkOrder order) {
+        var waits = order instanceof LinkOrder.OfFallback back
+                && (host(back.primary()).lost
+                        || (back.step() == LinkStep.FENCE && !host(back.primary()).servesFallback));
+        if (!host(id).lost) {
+            observed =
+                    observed.linked(id, (waits ? ModelLinks.showing(ModelLinks.FOLLOWING) : linking).apply(order), now);
+        }
     }
 
     private ParameterReport parameters() {

@@ -4,6 +4,7 @@ import static io.matriarch.core.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.core.cluster.ModelCluster;
+import io.matriarch.core.testing.ModelLinks;
 import io.matriarch.core.testing.Scene;
 import io.matriarch.protocol.activity.SessionOrder;
 import io.matriarch.protocol.backup.BackupType;
@@ -18,6 +19,7 @@ import io.matriarch.protocol.host.HostWork;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.job.SideJob;
+import io.matriarch.protocol.logical.LinkStep;
 import io.matriarch.protocol.rollout.Maintenance;
 import io.matriarch.protocol.rollout.RestartScope;
 import io.matriarch.protocol.site.SiteRequest;
@@ -52,6 +54,8 @@ final class OperationWalkTest {
             new UpgradeRequest.Start(18, Optional.empty(), false, false, false, UpgradeConsent.NONE));
     private static final ClusterCommand CONFIRM = new ClusterCommand.UpgradeMajor(new UpgradeRequest.Confirm());
     private static final ClusterCommand ROLLBACK = new ClusterCommand.UpgradeMajor(new UpgradeRequest.Rollback(false));
+    private static final ClusterCommand FORCED_ROLLBACK =
+            new ClusterCommand.UpgradeMajor(new UpgradeRequest.Rollback(true));
     private static final ClusterCommand ABORT = new ClusterCommand.Abort(Optional.empty(), false);
 
     private static final ClusterCommand NOT_TERMINATING =
@@ -118,6 +122,10 @@ final class OperationWalkTest {
                 UPGRADE,
                 CONFIRM,
                 ROLLBACK,
+                FORCED_ROLLBACK,
+                ModelLinks.START,
+                ModelLinks.SWITCH,
+                ModelLinks.ABORT,
                 ABORT,
                 new ClusterCommand.Abort(Optional.empty(), true));
     }
@@ -139,7 +147,27 @@ final class OperationWalkTest {
         for (var aborted : List.of("major-upgrade [upgrade linking]", "adopt [adoption verify]")) {
             collect("abort", Objects.requireNonNull(moments.get(aborted)).copy().commanded(ABORT), moments);
         }
+        collectLinks(quorum, moments);
         return moments;
+    }
+
+    private static void collectLinks(boolean quorum, Map<String, ModelCluster> moments) {
+        var reversible = ModelCluster.managed(quorum)
+                .commanded(ModelLinks.REVERSIBLE_UPGRADE)
+                .runFor(Duration.ofSeconds(40));
+        collect("reversible", reversible, moments);
+        collect("reversible confirm", reversible.copy().commanded(CONFIRM), moments);
+        collect("reversible rollback", reversible.copy().commanded(ROLLBACK), moments);
+        collect("forced rollback", reversible.copy().commanded(FORCED_ROLLBACK), moments);
+
+        var importing = ModelCluster.managed(quorum).commanded(ModelLinks.START).runFor(Duration.ofSeconds(10));
+        collect(
+                "import",
+                importing.copy().linking(ModelLinks.failingIn(LinkStep.FENCE)).commanded(ModelLinks.SWITCH),
+                moments);
+        for (var command : List.of(ModelLinks.VERIFY, ModelLinks.SWITCH, ModelLinks.FINISH)) {
+            collect("import", importing.commanded(command), moments);
+        }
     }
 
     private static void collect(String story, ModelCluster cluster, Map<String, ModelCluster> moments) {
@@ -174,6 +202,16 @@ final class OperationWalkTest {
                         .map(step -> " " + Operation.Progress.word(step) + "]")
                         .toList())
                 .contains(
+                        "import checking",
+                        "import copying",
+                        "import following",
+                        "import verifying",
+                        "import preparing",
+                        "import switching",
+                        "import opening",
+                        "import reopening",
+                        "import switched",
+                        "import cleaning-up",
                         "checkpoint",
                         "demoting",
                         "detaching",
@@ -253,7 +291,12 @@ final class OperationWalkTest {
 
     private static boolean isAtRest(ModelCluster cluster) {
         return serves(cluster)
-                && List.of("upgrade unconfirmed", "drill starting", "schedule scheduled")
+                && List.of(
+                                "upgrade unconfirmed",
+                                "drill starting",
+                                "schedule scheduled",
+                                "import following",
+                                "import switched")
                         .containsAll(phases(cluster));
     }
 

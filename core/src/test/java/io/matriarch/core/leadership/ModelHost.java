@@ -34,6 +34,7 @@ public final class ModelHost {
     public boolean primary;
     boolean ranNewVersion;
     public boolean hasDataAside;
+    public boolean servesFallback;
     public Timeline timeline = new Timeline(1);
     public Epoch accepted = Epoch.NONE;
     public Optional<Epoch> pledged = Optional.empty();
@@ -49,6 +50,7 @@ public final class ModelHost {
         copy.data = data;
         copy.lost = lost;
         copy.hasDataAside = hasDataAside;
+        copy.servesFallback = servesFallback;
         copy.running = running;
         copy.primary = primary;
         copy.ranNewVersion = ranNewVersion;
@@ -84,6 +86,9 @@ public final class ModelHost {
     }
 
     public void start() {
+        assertThat(servesFallback)
+                .as("a start of %s while it serves the fallback", id)
+                .isFalse();
         running = data.isPresent();
         ranNewVersion |= data.equals(Optional.of(NEW));
     }
@@ -92,6 +97,7 @@ public final class ModelHost {
         assertThat(step == UpgradeStep.UNDO && ranNewVersion)
                 .as("an undo on %s after the new version ran", id)
                 .isFalse();
+        servesFallback = step == UpgradeStep.SERVE;
         if (step == UpgradeStep.LINK
                 && (data.isEmpty() ? hasDataAside : data.get().equals(NEW))) {
             data = Optional.of(NEW);
@@ -111,7 +117,7 @@ public final class ModelHost {
                 hasDataAside |= data.equals(Optional.of(NEW));
                 data = data.filter(OLD::equals);
             }
-            case CHECK, REHEARSE, VERIFY, ANALYZE, EXTENSIONS, CLEAN -> {}
+            case CHECK, REHEARSE, VERIFY, SERVE, RETURN, OPEN, FORCE, ANALYZE, EXTENSIONS, CLEAN -> {}
         }
         return new StepResult(
                 step,

@@ -15,6 +15,8 @@ import io.matriarch.protocol.event.FailoverEvents.FailoverCompleted;
 import io.matriarch.protocol.event.FailoverEvents.FailoverStarted;
 import io.matriarch.protocol.event.HandoverEvents.HandoverEnded;
 import io.matriarch.protocol.event.HostEvents.HostWorkChanged;
+import io.matriarch.protocol.event.ImportEvents.ImportAdvanced;
+import io.matriarch.protocol.event.ImportEvents.ImportEnded;
 import io.matriarch.protocol.event.InstanceEvents.InstanceRemoved;
 import io.matriarch.protocol.event.JobEvents.JobEnded;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterRemovalStarted;
@@ -34,11 +36,14 @@ import io.matriarch.protocol.host.HostWork;
 import io.matriarch.protocol.id.InstanceId;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.leadership.Leadership;
+import io.matriarch.protocol.logical.Import;
+import io.matriarch.protocol.logical.LinkStep;
 import io.matriarch.protocol.member.Membership;
 import io.matriarch.protocol.member.TaskKind;
 import io.matriarch.protocol.report.AgentReport;
 import io.matriarch.protocol.site.SiteRole;
 import io.matriarch.protocol.upgrade.UpgradePhase;
+import io.matriarch.protocol.upgrade.UpgradeStep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -130,6 +135,7 @@ record Aftermath(DecisionContext start, List<ClusterEvent> events, ModelCluster 
     private static boolean fails(ClusterEvent event, OperationId id) {
         return switch (event) {
             case MajorUpgradeEnded e -> e.operation().equals(id) && !e.succeeded();
+            case ImportEnded e -> e.operation().equals(id) && !e.succeeded();
             case HostWorkChanged e ->
                 e.work().order().operation().equals(id) && e.work().failure().isPresent();
             default -> false;
@@ -145,6 +151,7 @@ record Aftermath(DecisionContext start, List<ClusterEvent> events, ModelCluster 
             case ScheduleTriggered e -> e.schedule().equals(id);
             case PasswordRotationCompleted e -> e.operation().equals(id);
             case MajorUpgradeEnded e -> e.operation().equals(id);
+            case ImportEnded e -> e.operation().equals(id);
             case HandoverEnded e -> e.operation().equals(id) && e.failure().isEmpty();
             case JobEnded e -> e.operation().equals(id) && !e.aborted();
             case ClusterRemoved e -> e.operation().equals(id);
@@ -192,6 +199,21 @@ record Aftermath(DecisionContext start, List<ClusterEvent> events, ModelCluster 
 
     boolean endedASession() {
         return events.stream().anyMatch(SessionEndOrdered.class::isInstance);
+    }
+
+    boolean closedASource() {
+        return events.stream().anyMatch(event -> event instanceof ImportAdvanced e && e.step() == LinkStep.FENCE);
+    }
+
+    /** The imported databases whose copy was removed. */
+    List<String> emptiedDatabases() {
+        return start.state().runningImports().stream()
+                .filter(one -> events.stream()
+                        .anyMatch(event -> event instanceof ImportAdvanced e
+                                && e.link().equals(one.id())
+                                && e.step() == LinkStep.ABORT))
+                .map(Import::database)
+                .toList();
     }
 
     boolean leavesCommitsWaiting() {
@@ -260,7 +282,9 @@ record Aftermath(DecisionContext start, List<ClusterEvent> events, ModelCluster 
                         || e.possibleLoss()
                                 .filter(loss -> !loss.equals(PossibleLoss.NONE))
                                 .isPresent();
-            case MajorUpgradeAdvanced e -> e.phase() == UpgradePhase.ROLLING_BACK;
+            // Only a fallback that has caught up is told to open.
+            case MajorUpgradeAdvanced e ->
+                e.phase() == UpgradePhase.ROLLING_BACK && !e.orders().containsValue(UpgradeStep.OPEN);
             default -> false;
         });
     }

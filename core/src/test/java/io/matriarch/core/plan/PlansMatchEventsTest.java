@@ -15,6 +15,7 @@ import io.matriarch.core.instance.TaskOperation;
 import io.matriarch.core.leadership.LeaderChangeOperation;
 import io.matriarch.core.leadership.ModelHost;
 import io.matriarch.core.replication.NeededStandbys;
+import io.matriarch.core.testing.ModelLinks;
 import io.matriarch.protocol.activity.SessionOrder;
 import io.matriarch.protocol.backup.BackupType;
 import io.matriarch.protocol.backup.RecoveryTarget;
@@ -192,7 +193,14 @@ final class PlansMatchEventsTest {
                 DRILL,
                 UPGRADE,
                 new ClusterCommand.UpgradeMajor(new UpgradeRequest.Confirm()),
-                new ClusterCommand.UpgradeMajor(new UpgradeRequest.Rollback(false))));
+                new ClusterCommand.UpgradeMajor(new UpgradeRequest.Rollback(false)),
+                new ClusterCommand.UpgradeMajor(new UpgradeRequest.Rollback(true)),
+                ModelLinks.REVERSIBLE_UPGRADE,
+                ModelLinks.START,
+                ModelLinks.VERIFY,
+                ModelLinks.SWITCH,
+                ModelLinks.FINISH,
+                ModelLinks.ABORT));
         for (var operation : RunningOperations.in(moment.context())) {
             commands.add(new ClusterCommand.CancelSchedule(operation.id()));
             commands.add(new ClusterCommand.Abort(Optional.of(operation.id().value()), false));
@@ -237,11 +245,26 @@ final class PlansMatchEventsTest {
         Map.of("rolling restart", ROLLING_RESTART, "rollout", applyWithRestart(quorum, "1GB"))
                 .forEach((name, command) ->
                         moments.put(name, slow(idle.copy().commanded(command).runFor(Duration.ofSeconds(2)))));
-        Map.of("drained", drain(2, DRAIN), "unconfirmed upgrade", UPGRADE)
+        Map.of(
+                        "drained",
+                        drain(2, DRAIN),
+                        "unconfirmed upgrade",
+                        UPGRADE,
+                        "reversible upgrade",
+                        ModelLinks.REVERSIBLE_UPGRADE,
+                        "import",
+                        ModelLinks.START)
                 .forEach((name, command) -> moments.put(
                         name,
                         Aftermath.of(idle, cluster -> cluster.commanded(command))
                                 .end()));
+        moments.put(
+                "switched import",
+                idle.copy()
+                        .commanded(ModelLinks.START)
+                        .runFor(Duration.ofSeconds(10))
+                        .commanded(ModelLinks.SWITCH)
+                        .runFor(Duration.ofSeconds(10)));
         Stream.of(
                         new Maintenance.Switchover(Optional.empty(), Optional.empty()),
                         new Maintenance.Switchover(Optional.empty(), Optional.of(instance(2))),
@@ -383,6 +406,12 @@ final class PlansMatchEventsTest {
                                     .map("stops the commits of %s"::formatted),
                             unnamed(Aftermath::leavesCommitsWaiting, Harm.Kind.STOPS_COMMITS, "leaves commits waiting"),
                             unnamed(Aftermath::stoppedCluster, Harm.Kind.STOPS_CLUSTER, "stops the cluster"),
+                            unnamed(
+                                    Aftermath::closedASource,
+                                    Harm.Kind.STOPS_COMMITS,
+                                    "closes the source of an import"),
+                            undestroyed(
+                                    Aftermath::emptiedDatabases, Destruction.Kind.DATABASE, "empties the database %s"),
                             caused(Aftermath::rebooted)
                                     .filter(id ->
                                             !subjects(Harm.Kind.REBOOTS_HOST).contains(id.value()))

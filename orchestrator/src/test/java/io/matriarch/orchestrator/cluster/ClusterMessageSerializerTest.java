@@ -32,6 +32,9 @@ import io.matriarch.protocol.id.Lsn;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.job.SideJob;
+import io.matriarch.protocol.logical.ImportPlan;
+import io.matriarch.protocol.logical.ImportRequest;
+import io.matriarch.protocol.logical.LinkSource;
 import io.matriarch.protocol.rollout.Maintenance;
 import io.matriarch.protocol.rollout.RestartScope;
 import io.matriarch.protocol.site.SiteRequest;
@@ -85,6 +88,15 @@ class ClusterMessageSerializerTest {
                 new ClusterCommand.Resume(),
                 new ClusterCommand.UpgradeMajor(new UpgradeRequest.Start(
                         18, Optional.of(instance(2)), false, true, false, UpgradeConsent.NONE)),
+                new ClusterCommand.ImportDatabase(new ImportRequest.Start(new ImportPlan(
+                        LinkSource.parse("postgresql://app@db.test/shop"),
+                        "secret",
+                        4,
+                        List.of("app"),
+                        List.of("public.log"),
+                        List.of("audit"),
+                        true,
+                        false))),
                 new ClusterCommand.Rotate(),
                 new ClusterCommand.EndSession(
                         InstanceId.parse("pg-test-1"),

@@ -103,6 +103,11 @@ class RolesTest {
                 .contains(
                         "POST /v1/apply",
                         "POST /v1/clusters/{name}/restore",
+                        "POST /v1/clusters/{name}/imports",
+                        "POST /v1/clusters/{name}/imports/verify",
+                        "POST /v1/clusters/{name}/imports/switch",
+                        "POST /v1/clusters/{name}/imports/finish",
+                        "POST /v1/clusters/{name}/imports/abort",
                         "DELETE /v1/clusters/{name}",
                         "DELETE /v1/clusters/{name}/instances/{id}",
                         "GET /v1/journal/backup",

@@ -60,7 +60,8 @@ class ReleasedEventsTest {
     @TestFactory
     Stream<DynamicTest> aSnapshotWithTheFieldsOfFormat6LosesNothing() throws IOException {
         var lines = Files.readAllLines(Path.of("src/test/resources/released/format-6.jsonl"));
-        assertThat(String.join("", lines)).contains("cluster-state.v9", "\"afterCrash\"", "\"candidate\"");
+        assertThat(String.join("", lines))
+                .contains("cluster-state.v9", "\"afterCrash\"", "\"candidate\"", "\"imports\"", "\"reversible\"");
         return roundTrips(lines);
     }
 

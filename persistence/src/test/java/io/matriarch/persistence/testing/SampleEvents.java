@@ -35,6 +35,9 @@ import io.matriarch.protocol.event.HandoverEvents.HandoverProgressed;
 import io.matriarch.protocol.event.HandoverEvents.HandoverStarted;
 import io.matriarch.protocol.event.HostEvents.HostSoftwareChanged;
 import io.matriarch.protocol.event.HostEvents.HostWorkChanged;
+import io.matriarch.protocol.event.ImportEvents.ImportAdvanced;
+import io.matriarch.protocol.event.ImportEvents.ImportEnded;
+import io.matriarch.protocol.event.ImportEvents.ImportStarted;
 import io.matriarch.protocol.event.InstanceEvents.DiskStageReached;
 import io.matriarch.protocol.event.InstanceEvents.InstanceAdded;
 import io.matriarch.protocol.event.InstanceEvents.InstanceHealthChanged;
@@ -118,6 +121,11 @@ import io.matriarch.protocol.leadership.LogPosition;
 import io.matriarch.protocol.leadership.SharedWal;
 import io.matriarch.protocol.leadership.StandbyRecord;
 import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.logical.Import;
+import io.matriarch.protocol.logical.ImportPlan;
+import io.matriarch.protocol.logical.LinkFinding;
+import io.matriarch.protocol.logical.LinkSource;
+import io.matriarch.protocol.logical.LinkStep;
 import io.matriarch.protocol.member.TaskKind;
 import io.matriarch.protocol.postgres.AccessRule;
 import io.matriarch.protocol.postgres.AccessSpec;
@@ -333,6 +341,30 @@ public final class SampleEvents {
                         at(31),
                         Optional.empty()),
                 new MajorUpgradeEnded(operation(30), false, "the upgrade was refused", at(31)),
+                new ImportStarted(operation(32), importPlan(), at(31)),
+                new ImportAdvanced(
+                        operation(32),
+                        operation(33),
+                        LinkStep.REOPEN,
+                        "import of shop: reopening the source",
+                        List.of(LinkFinding.warning("public.cache is unlogged")),
+                        Optional.of(new Import.Records(
+                                List.of("GRANT CONNECT ON DATABASE shop TO PUBLIC"),
+                                List.of("schema public"),
+                                List.of("ALTER DATABASE shop RESET default_transaction_read_only"),
+                                List.of("monitoring"),
+                                Duration.ofSeconds(10))),
+                        Optional.of("the primary was lost"),
+                        at(31)),
+                new ImportEnded(
+                        operation(32),
+                        operation(33),
+                        false,
+                        "import of shop: an operator ended it",
+                        List.of(LinkFinding.obstacle(
+                                "public.log has no key", "ALTER TABLE public.log REPLICA IDENTITY FULL")),
+                        true,
+                        at(31)),
                 new PasswordRotationStarted(
                         operation(20),
                         List.of(new RoleName("postgres"), new RoleName("replicator")),
@@ -540,6 +572,18 @@ public final class SampleEvents {
                 .evolve(new FailoverDeferred(FIRST, ONE, "lease-held", "pg-test-1 holds the lease", List.of(), at(45)))
                 .evolve(new StandbySetChosen(FIRST, StandbySet.of(List.of(TWO)), "pg-test-2 streams", at(46)))
                 .evolve(new ClusterPaused(at(46)));
+    }
+
+    private static ImportPlan importPlan() {
+        return new ImportPlan(
+                LinkSource.parse("postgresql://app@db.test:6432/shop?sslmode=verify-full&sslrootcert=/etc/ca.pem"),
+                "import-op-31",
+                4,
+                List.of("app"),
+                List.of("public.log"),
+                List.of("audit"),
+                true,
+                false);
     }
 
     /** A state in the middle of a revocation. */

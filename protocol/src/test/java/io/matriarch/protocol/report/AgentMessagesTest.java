@@ -31,6 +31,13 @@ import io.matriarch.protocol.id.SystemIdentifier;
 import io.matriarch.protocol.id.Timeline;
 import io.matriarch.protocol.job.JobOrders;
 import io.matriarch.protocol.job.SideJob;
+import io.matriarch.protocol.logical.Import;
+import io.matriarch.protocol.logical.ImportPlan;
+import io.matriarch.protocol.logical.LinkFinding;
+import io.matriarch.protocol.logical.LinkOrder;
+import io.matriarch.protocol.logical.LinkReport;
+import io.matriarch.protocol.logical.LinkSource;
+import io.matriarch.protocol.logical.LinkStep;
 import io.matriarch.protocol.member.AgentConfig;
 import io.matriarch.protocol.member.Member;
 import io.matriarch.protocol.postgres.RoleSpec;
@@ -113,9 +120,29 @@ class AgentMessagesTest {
                                 List.of(),
                                 true,
                                 List.of())),
+                        links(),
                         new ToAgent.Retire(true)),
                 Arrays.stream(ToAgent.Work.values())
                         .map(work -> new ToAgent.Perform(OPERATION, new Epoch(3), work, restorationFor(work))));
+    }
+
+    private static ToAgent links() {
+        var plan = new ImportPlan(
+                LinkSource.parse("postgresql://app@db.test/shop"),
+                "secret",
+                4,
+                List.of("app"),
+                List.of("public.log"),
+                List.of("audit"),
+                true,
+                false);
+        var imported = new Import(
+                OPERATION, OPERATION, plan, LinkStep.COPY, 1, Instant.EPOCH, Import.Records.NONE, Optional.empty());
+        return new ToAgent.Links(
+                new Epoch(3),
+                List.of(
+                        new LinkOrder.OfImport(imported, Optional.of(new Secret(PASSWORD))),
+                        new LinkOrder.OfFallback(OPERATION, LinkStep.FOLLOW, "FOLLOW", 15, FIRST)));
     }
 
     private static Optional<RestoreSpec> restorationFor(ToAgent.Work work) {
@@ -149,6 +176,15 @@ class AgentMessagesTest {
                 new FromAgent.Rejected(Optional.empty(), "not understood"),
                 new FromAgent.Upgrade(
                         new UpgradeMessage.Answer(OPERATION, StepResult.failed(UpgradeStep.LINK, "no space"))),
+                new FromAgent.Linked(new LinkReport(
+                        OPERATION,
+                        "1",
+                        Optional.of(new LinkReport.Result(
+                                false,
+                                "1 obstacle",
+                                List.of(LinkFinding.obstacle("no key", "ALTER TABLE log REPLICA IDENTITY FULL")),
+                                Optional.of(Import.Records.NONE))),
+                        LinkReport.Status.NONE.withLagBytes(Optional.of(64L)))),
                 new FromAgent.Reconnected(7, Reconnection.unknown("timed out")),
                 new FromAgent.CatalogRead(7, BackupCatalog.unknown("timed out")),
                 new FromAgent.DriftFound(

@@ -34,6 +34,9 @@ import io.matriarch.protocol.event.HandoverEvents.HandoverProgressed;
 import io.matriarch.protocol.event.HandoverEvents.HandoverStarted;
 import io.matriarch.protocol.event.HostEvents.HostSoftwareChanged;
 import io.matriarch.protocol.event.HostEvents.HostWorkChanged;
+import io.matriarch.protocol.event.ImportEvents.ImportAdvanced;
+import io.matriarch.protocol.event.ImportEvents.ImportEnded;
+import io.matriarch.protocol.event.ImportEvents.ImportStarted;
 import io.matriarch.protocol.event.InstanceEvents.DiskStageReached;
 import io.matriarch.protocol.event.InstanceEvents.InstanceAdded;
 import io.matriarch.protocol.event.InstanceEvents.InstanceHealthChanged;
@@ -110,6 +113,9 @@ import io.matriarch.protocol.job.SideJob;
 import io.matriarch.protocol.leadership.LogPosition;
 import io.matriarch.protocol.leadership.StandbyRecord;
 import io.matriarch.protocol.leadership.StandbySet;
+import io.matriarch.protocol.logical.ImportPlan;
+import io.matriarch.protocol.logical.LinkSource;
+import io.matriarch.protocol.logical.LinkStep;
 import io.matriarch.protocol.member.TaskKind;
 import io.matriarch.protocol.postgres.UpstreamSpec;
 import io.matriarch.protocol.report.ConsumerFinding;
@@ -455,6 +461,30 @@ public final class RandomEvents {
                                 Optional.empty()),
                         d.at());
             case 75 -> new EtcdMoveEnded(d.operationId(), true, "moved", d.at());
+            default -> ofImport(d);
+        };
+    }
+
+    private static ClusterEvent ofImport(Draw d) {
+        var source = LinkSource.parse("postgresql://app@db.test/shop" + d.instance());
+        return switch (d.kind()) {
+            case 83 ->
+                new ImportStarted(
+                        d.operationId(),
+                        new ImportPlan(source, "secret", 4, List.of(), List.of(), List.of(), false, false),
+                        d.at());
+            case 84 ->
+                new ImportAdvanced(
+                        d.operationId(),
+                        d.operationId(),
+                        LinkStep.values()[d.second() % LinkStep.values().length],
+                        "goes on",
+                        List.of(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        d.at());
+            case 85 ->
+                new ImportEnded(d.operationId(), d.operationId(), true, "done", List.of(), d.second() % 2 == 0, d.at());
             default -> throw new IllegalStateException("a new event: add it here");
         };
     }

@@ -50,8 +50,10 @@ class OperationsTest {
         var given = new HashSet<Class<?>>();
         // Work on hosts needs several clusters and their coordinator, which only HostMaintenanceTest has.
         // An order to end a session changes no state, and simulated servers have no sessions to end.
+        // Nor do they have logical links, which an import needs.
         var all = Stream.of(ClusterCommand.class.getPermittedSubclasses())
                 .filter(command -> command != ClusterCommand.Host.class && command != ClusterCommand.EndSession.class)
+                .filter(command -> command != ClusterCommand.ImportDatabase.class)
                 .toList();
         try (var trial = new Trial(AkkaRuntime.create())) {
             trial.run(
