@@ -91,8 +91,9 @@ public final class InstanceRows {
     private static Row row(ClusterState state, Observations observed, InstanceState instance) {
         var node = observed.node(instance.id());
         var leads = state.isLedBy(instance.id());
-        var wayBack = WayBack.of(
-                DecisionContext.preview(state, observed, node.reportedAt().orElse(observed.startedAt())));
+        var wayBack = WayBack.of(DecisionContext.preview(
+                        state, observed, node.reportedAt().orElse(observed.startedAt())))
+                .filter(back -> back.fallback().equals(instance.id()));
         return new Row(
                 instance.id(),
                 instance.spec().address(),
@@ -100,7 +101,7 @@ public final class InstanceRows {
                 role(state, leads || isToBeFirstLeader(state, instance)),
                 stateName(state, observed, instance, node),
                 node.postgres().flatMap(PostgresReport::timeline),
-                leads ? Optional.of(0L) : lag(state, observed, node),
+                leads ? Optional.of(0L) : lag(state, observed, node).filter(_ -> wayBack.isEmpty()),
                 node.report().map(AgentReport::accepted).orElse(Epoch.NONE),
                 Optional.of(Stream.of(
                                         state.paused() && leads ? "paused: automatic failover is suspended" : "",
@@ -128,8 +129,7 @@ public final class InstanceRows {
                                                                 JournalRecovery.beforeBootstrap(state, observed, at))
                                                         .orElse("")
                                                 : "",
-                                        wayBack.filter(back -> back.fallback().equals(instance.id()))
-                                                .map(WayBack::words)
+                                        wayBack.map(WayBack::words)
                                                 .orElseGet(() ->
                                                         note(state, node).orElseGet(() -> roleNote(state, instance))),
                                         leads ? withoutData(state, observed, node) : "")

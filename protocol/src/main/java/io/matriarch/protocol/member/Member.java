@@ -98,6 +98,13 @@ public record Member(
                 .build();
     }
 
+    /** The same with the tag {@code nostream}. */
+    public Member asNostream() {
+        var own = tags.orElse(InstanceTags.NONE);
+        return withTags(Optional.of(new InstanceTags(
+                own.offlineQuery(), own.weight(), Optional.of(patroni().asNostream()), own.delay(), own.zone())));
+    }
+
     /** The same in that incarnation. */
     public Member withIncarnation(long number) {
         return withIncarnation(Optional.of(number).filter(_ -> number > 0));

@@ -81,6 +81,14 @@ public record PatroniTags(
         return isTyped("nostream");
     }
 
+    public PatroniTags asNostream() {
+        var values = new TreeMap<>(others.orElseGet(TreeMap::new));
+        var names = new TreeSet<>(typed.orElseGet(TreeSet::new));
+        values.put("nostream", "true");
+        names.add("nostream");
+        return with().others(Optional.of(values)).typed(Optional.of(names)).build();
+    }
+
     /** Whether that one of {@code others} is a boolean or a number. */
     public boolean isTyped(String tag) {
         return typed.isPresent() && typed.get().contains(tag);

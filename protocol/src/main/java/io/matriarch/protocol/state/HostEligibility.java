@@ -8,6 +8,7 @@ import io.matriarch.protocol.member.InstanceState;
 import io.matriarch.protocol.member.Member;
 import io.matriarch.protocol.spec.DeclaredRole;
 import io.matriarch.protocol.spec.InstanceSpec;
+import io.matriarch.protocol.upgrade.UpgradeStep;
 import java.util.List;
 import java.util.Optional;
 
@@ -32,7 +33,17 @@ public record HostEligibility(ClusterState state, InstanceState member) {
                                         .work()
                                         .filter(HostWork::rebootsSoon)
                                         .isPresent()))
+                .map(member -> followsLogically(state, member.instance()) ? member.asNostream() : member)
                 .toList();
+    }
+
+    /** Such a fallback never replays the new version's WAL, so no physical slot may retain it. */
+    private static boolean followsLogically(ClusterState state, InstanceId id) {
+        return state.majorUpgrade()
+                .filter(upgrade -> upgrade.plan().reversible()
+                        && upgrade.hasDone(id, UpgradeStep.VERIFY)
+                        && !state.system().equals(Optional.of(upgrade.oldSystem())))
+                .isPresent();
     }
 
     /** How a standby's host differs from the primary's. */
