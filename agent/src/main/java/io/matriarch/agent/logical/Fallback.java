@@ -67,6 +67,8 @@ public record Fallback(LinkHost host, OperationId upgrade, ServerSettings settin
                     "recovery_target_timeline=current",
                     "hot_standby=off",
                     "shared_preload_libraries=",
+                    // The primary's shutdown waits until its last commits are flushed here.
+                    "wal_writer_delay=10ms",
                     "max_logical_replication_workers=1000",
                     "max_replication_slots=1000"));
             if (version >= 17) {

@@ -23,7 +23,9 @@ final class FallbackWork implements LinkWork {
     /** A broken link would otherwise fill both logs. */
     private static final Duration USUAL_RETRY = Duration.ofSeconds(5);
 
-    private static final Duration RETRY_IN_ROLLBACK = Duration.ofMillis(20);
+    /** For a rollback, and for the start: before PostgreSQL 16, a new subscription also waits this long after another. */
+    private static final Duration QUICK_RETRY = Duration.ofMillis(20);
+
     private static final Duration CATCH_UP = Duration.ofSeconds(35);
     private static final int DATABASES_AT_ONCE = 4;
 
@@ -66,6 +68,10 @@ final class FallbackWork implements LinkWork {
         return new Login(where, Login.passwordOf(settings, order().link()), "the primary");
     }
 
+    private Login stream(String database) throws IOException {
+        return primary(database).as(UpgradedPrimary.streamRole(order().link()).name());
+    }
+
     /** Starts the server, and has each database follow the present primary. */
     private void follow() throws IOException {
         lock();
@@ -73,8 +79,7 @@ final class FallbackWork implements LinkWork {
             var fallback = fallback();
             for (var database : fallback.start()) {
                 var subscription = fallback.subscription(database);
-                var stream = primary(database)
-                        .as(UpgradedPrimary.streamRole(order().link()).name());
+                var stream = stream(database);
                 var conninfo = stream.conninfo(host.storePasswords(order().link(), stream));
                 try (var admin = fallback.admin(database)) {
                     if (!subscription.exists(admin)) {
@@ -118,15 +123,34 @@ final class FallbackWork implements LinkWork {
         } catch (IOException failed) {
             throw order.step() == LinkStep.FOLLOW ? new Unfinished(failed) : failed;
         }
-        fallback().reconnectAfter(order.step() == LinkStep.PREPARE ? RETRY_IN_ROLLBACK : USUAL_RETRY);
-        for (var link : links.values()) {
-            if (order.step() == LinkStep.PREPARE) {
-                link.prepare(context.status());
-            } else if (!link.isCompared()) {
-                link.compare(context.status());
+        fallback().reconnectAfter(QUICK_RETRY);
+        try {
+            for (var link : links.values()) {
+                if (order.step() == LinkStep.PREPARE) {
+                    link.prepare(context.status());
+                } else if (!link.isCompared()) {
+                    link.compare(context.status());
+                }
+            }
+        } finally {
+            if (order.step() == LinkStep.FOLLOW && !Thread.currentThread().isInterrupted()) {
+                fallback().reconnectAfter(USUAL_RETRY);
             }
         }
+        if (order.step() == LinkStep.PREPARE) {
+            checkpoint();
+        }
         return Result.done("");
+    }
+
+    /** Both servers shut down while clients wait, and should have little left to write then. */
+    private void checkpoint() throws IOException {
+        context.status().activity("a checkpoint");
+        try (var source = stream(links.firstKey()).open();
+                var admin = fallback().admin(links.firstKey())) {
+            admin.within(Session.SLOW).execute("CHECKPOINT");
+            source.within(Session.SLOW).execute("CHECKPOINT");
+        }
     }
 
     /** The primary shuts down, and comes back under another name. Only then can nothing write to it. */
@@ -150,12 +174,20 @@ final class FallbackWork implements LinkWork {
                                     if (!isPrivate(source)) {
                                         throw new IOException("the primary accepts clients again");
                                     }
+                                    requireNothingPrepared(source);
                                     return one.getValue().complete(source, admin, deadline);
                                 }
                             })
                             .toList());
         } finally {
             lock.unlock();
+        }
+    }
+
+    /** A link carries such a transaction only at its commit, which the client was promised. */
+    private static void requireNothingPrepared(Session source) throws IOException {
+        if (source.holds("SELECT EXISTS (SELECT FROM pg_prepared_xacts)")) {
+            throw new IOException("the primary has prepared transactions; finish those in pg_prepared_xacts first");
         }
     }
 

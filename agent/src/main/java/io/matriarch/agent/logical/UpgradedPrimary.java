@@ -40,7 +40,7 @@ public record UpgradedPrimary(
         return new Publication(name, name + "_" + Login.digest(database).substring(0, 8), Scope.WHOLE_CLUSTER);
     }
 
-    /** It may replicate and read nothing else, so no owner's code runs with that right. */
+    /** It may replicate and ask for a checkpoint, but read nothing else, so no owner's code runs with those rights. */
     static LinkRole streamRole(OperationId upgrade) {
         return new LinkRole(LinkOrder.nameOf(upgrade) + "_stream");
     }
@@ -57,20 +57,24 @@ public record UpgradedPrimary(
 
     /** Fails with all obstacles to an upgrade to that version. Returns notes. */
     public List<String> check(int version) throws IOException {
-        var databases = databases();
-        var obstacles = new ArrayList<String>();
-        var notes = new ArrayList<String>();
         try (var admin = admin("template1")) {
-            obstacles.addAll(admin.column("""
+            return check(version, admin.column("""
                     SELECT 'it needs wal_level = logical' WHERE current_setting('wal_level') <> 'logical'
-                    UNION ALL SELECT format('the subscription %%I could not go on after a rollback', subname) FROM pg_subscription
                     UNION ALL SELECT format('%%s has to be at least %%s for %1$d databases', name, used + %1$d) FROM (VALUES
                         ('max_replication_slots', (SELECT count(*) + 2 FROM pg_replication_slots)),
                         ('max_wal_senders', (SELECT count(*) + 4 FROM pg_stat_replication)),
-                        ('max_worker_processes', 2)) needs (name, used) WHERE used + %1$d > current_setting(name)::int""".formatted(databases.size())));
+                        ('max_worker_processes', 2)) needs (name, used) WHERE used + %1$d > current_setting(name)::int""".formatted(databases(admin).size())));
         }
-        for (var database : databases) {
+    }
+
+    private List<String> check(int version, List<String> ofSettings) throws IOException {
+        var obstacles = new ArrayList<>(ofSettings);
+        var notes = new ArrayList<String>();
+        for (var database : databases()) {
             try (var admin = admin(database)) {
+                obstacles.addAll(admin.column("""
+                        SELECT format('the subscription %I could not go on after a rollback', subname)
+                        FROM pg_subscription JOIN pg_database d ON d.oid = subdbid WHERE datname = current_database()"""));
                 for (var finding : publication(upgrade, database).obstacles(admin, version)) {
                     var more = finding.sql().size() > MOST_NAMED
                             ? "; and %d more".formatted(finding.sql().size() - MOST_NAMED)
@@ -94,15 +98,16 @@ public record UpgradedPrimary(
         return notes;
     }
 
-    /** On the new version, before any client. The catalog is recorded last, because the grants are part of it. */
+    /** On the new version, before any client and with other settings. The catalog is recorded last, because the grants are part of it. */
     public void publish(int version) throws IOException {
-        check(version);
+        check(version, List.of());
         var role = new LinkRole(LinkOrder.nameOf(upgrade));
         var password = Login.passwordOf(settings, upgrade);
         var databases = databases();
         try (var admin = admin("template1")) {
             role.create(admin, "BYPASSRLS", password);
             streamRole(upgrade).create(admin, "REPLICATION", password);
+            streamRole(upgrade).join(admin, List.of("pg_checkpoint"));
         }
         for (var database : databases) {
             try (var admin = admin(database)) {
@@ -141,6 +146,10 @@ public record UpgradedPrimary(
             }
         }
         try (var admin = admin("template1")) {
+            // After a failover, a physical slot takes the place of one whose consumer is ahead.
+            admin.execute(
+                    "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE starts_with(slot_name, '%s_')"
+                            .formatted(LinkOrder.nameOf(upgrade)));
             for (var role : roles) {
                 role.drop(admin);
             }

@@ -213,8 +213,9 @@ public record WayBack(DecisionContext context, MajorUpgrade upgrade, InstanceId 
         }
         return result().map(LinkReport.Result::summary)
                 .or(() -> upgrade.result(stopped, UpgradeStep.SERVE).flatMap(StepResult::failure))
+                .or(() -> Optional.of("the fallback is unreachable").filter(_ -> context.isLost(fallback)))
                 .or(() -> Optional.of("the fallback has not caught up in time")
-                        .filter(_ -> context.isLost(fallback) || context.hasLasted(upgrade.since(), CATCH_UP_TIMEOUT)))
+                        .filter(_ -> context.hasLasted(upgrade.since(), CATCH_UP_TIMEOUT)))
                 .map(this::givingUp)
                 .orElse(List.of());
     }
