@@ -29,6 +29,7 @@ FIRST_TIER_TESTS = {
     "DriversSystemIT": f"service switchover drain services.md {SIDECARS}",
     "HostMaintenanceSystemIT": "host prepare survey",
     "MajorUpgradeSystemIT": "upgrade",
+    "ReversibleUpgradeSystemIT": "upgrade logical",
     "SessionPoolingSystemIT": f"service drain {SIDECARS}",
     "SeveralOrchestratorsSystemIT": "sharding journal actor",
     "SiteSwitchSystemIT": "site",

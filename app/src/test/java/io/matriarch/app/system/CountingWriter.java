@@ -4,6 +4,8 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -14,7 +16,7 @@ final class CountingWriter implements AutoCloseable {
     private static final Duration PERIOD = Duration.ofMillis(10);
 
     private final List<String> failures = new CopyOnWriteArrayList<>();
-    private final AtomicLong acknowledged = new AtomicLong();
+    private final Queue<String> acknowledged = new ConcurrentLinkedQueue<>();
     private final AtomicLong longestGapNanos = new AtomicLong();
     private final Thread thread;
     private volatile boolean running = true;
@@ -28,12 +30,12 @@ final class CountingWriter implements AutoCloseable {
         while (running) {
             try (var connection = ServiceClients.connect(url, "live")) {
                 while (running) {
-                    ServiceClients.ask(
+                    var id = ServiceClients.ask(
                             connection, "insert into written (writer) values ('%s') returning id".formatted(name));
                     var now = System.nanoTime();
                     longestGapNanos.accumulateAndGet(now - last.orElse(now), Math::max);
                     last = Optional.of(now);
-                    acknowledged.incrementAndGet();
+                    acknowledged.add(id);
                     LockSupport.parkNanos(PERIOD.toNanos());
                 }
             } catch (SQLException failure) {
@@ -44,7 +46,11 @@ final class CountingWriter implements AutoCloseable {
     }
 
     long acknowledged() {
-        return acknowledged.get();
+        return acknowledged.size();
+    }
+
+    List<String> acknowledgedIds() {
+        return List.copyOf(acknowledged);
     }
 
     List<String> failures() {

@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * PostgreSQL 15, 18 and others side by side, as a distribution has them. Three programs of 18 are scripts that run the real one, and can be made to fail
+ * PostgreSQL 15, 18 and others side by side, as a distribution has them. Four programs of 18 are scripts that run the real one, and can be made to fail
  * or to wait.
  */
 public final class UpgradeBinaries implements AutoCloseable {
@@ -27,6 +27,9 @@ public final class UpgradeBinaries implements AutoCloseable {
                 while [ -e "$flags/wait" ]; do sleep 0.1; done
                 if [ -e "$flags/fail-pg_upgrade" ]; then echo 'injected failure' >&2; exit 1; fi
                 exit 0 ;;
+            pg_ctl*upgrade-private\\ start*)
+                touch "$flags/serving"
+                while [ -e "$flags/wait" ]; do sleep 0.1; done ;;
             vacuumdb*--analyze-in-stages* | "postgres -D "*/data)
                 if [ -e "$flags/fail-%2$s" ]; then echo 'injected failure' >&2; exit 1; fi ;;
             esac
@@ -52,7 +55,7 @@ public final class UpgradeBinaries implements AutoCloseable {
             for (var program : programs.toList()) {
                 var name = program.getFileName().toString();
                 var own = bin(18).resolve(name);
-                if (Set.of("pg_upgrade", "vacuumdb", "postgres").contains(name)) {
+                if (Set.of("pg_upgrade", "pg_ctl", "vacuumdb", "postgres").contains(name)) {
                     Files.writeString(own, WRAPPER.formatted(flags(), name, program));
                     Files.setPosixFilePermissions(own, PosixFilePermissions.fromString("rwxr-xr-x"));
                 } else {
@@ -92,6 +95,15 @@ public final class UpgradeBinaries implements AutoCloseable {
 
     boolean hasUpgraded() {
         return Files.exists(flags().resolve("upgraded"));
+    }
+
+    /** In a rollback the primary shuts down, and does not start for the fallback before {@link #resume}. */
+    void holdPrivateStart() throws IOException {
+        Files.createFile(flags().resolve("wait"));
+    }
+
+    boolean isAtPrivateStart() {
+        return Files.exists(flags().resolve("serving"));
     }
 
     void resume() throws IOException {

@@ -165,7 +165,7 @@ final class UpgradeLab implements AutoCloseable {
         await("a healthy cluster", lab::isHealthy);
     }
 
-    private void awaitReplay() throws InterruptedException {
+    void awaitReplay() throws InterruptedException {
         var primary = primary();
         var end = primary.ask("select pg_current_wal_flush_lsn()").orElseThrow();
         var question = "select coalesce(bool_and(replay_lsn >= '%s'), false) from pg_stat_replication".formatted(end);
