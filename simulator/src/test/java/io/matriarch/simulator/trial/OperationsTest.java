@@ -87,8 +87,10 @@ class OperationsTest {
 
     @Test
     void everyPhaseOfAnUpgradeAndAHandoverIsATrigger() {
+        // Only a reversible upgrade has these phases, and simulated servers have no logical links.
+        var withLink = EnumSet.of(UpgradePhase.COMPARING, UpgradePhase.CATCHING_UP);
         assertThat(Stream.of(Moment.values()).map(Moment::name))
-                .containsAll(Stream.of(UpgradePhase.values())
+                .containsAll(EnumSet.complementOf(withLink).stream()
                         .map(phase -> "UPGRADE_" + phase.name())
                         .toList())
                 .containsAll(Stream.of(HandoverStep.values())
