@@ -3,6 +3,7 @@ package io.matriarch.app.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.simulator.lab.LabHost;
+import io.matriarch.simulator.lab.LabNetwork;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @SuppressWarnings("NullAway.Init") // made before all tests
 final class ReversibleUpgradeSystemIT {
 
+    private static final LabNetwork NET = new LabNetwork("mxrv", "10.97.39");
     private static final int FROM = Integer.getInteger("upgrade.from", 15);
     private static final String CLOSED = "the way back is closed";
 
@@ -118,7 +120,7 @@ final class ReversibleUpgradeSystemIT {
 
     @BeforeAll
     void build() throws Exception {
-        cluster = new UpgradeLab(FROM, FROM == 15 ? List.of() : List.of(FROM));
+        cluster = new UpgradeLab(NET, FROM, FROM == 15 ? List.of() : List.of(FROM), 3);
         unfinished = true;
         cluster.await(
                 "the database",

@@ -51,12 +51,17 @@ final class UpgradeLab implements AutoCloseable {
     }
 
     UpgradeLab(int major, List<Integer> others, int instances) throws IOException, InterruptedException {
+        this(NET, major, others, instances);
+    }
+
+    UpgradeLab(LabNetwork net, int major, List<Integer> others, int instances)
+            throws IOException, InterruptedException {
         binaries = new UpgradeBinaries(others);
         var defaults = ClusterSettings.defaults();
         lab = Lab.build(
                 OrchestratorProcess.ownJar(),
                 "matriarch.postgres.bin-directory = \"%s\"\n".formatted(binaries.bin(major)),
-                NET,
+                net,
                 defaults.withRtoAndRpo(defaults.rto(), 0),
                 instances,
                 time,
