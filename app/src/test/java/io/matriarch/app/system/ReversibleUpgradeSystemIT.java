@@ -210,6 +210,11 @@ final class ReversibleUpgradeSystemIT {
         stopDirectWrites();
 
         cluster.sql(primary, CHANGES);
+        fallback.refusePostgres(cluster.lab.settings().port(), true);
+        cluster.sql(
+                primary,
+                "select pg_terminate_backend(pid, 5000) from pg_stat_replication where usename ~ '^matriarch_link'");
+        var lost = cluster.sql(primary, "insert into written (writer) values ('lost') returning id");
         assertExits(
                 0,
                 cluster.upgrade("--rollback", "--force"),
@@ -217,10 +222,13 @@ final class ReversibleUpgradeSystemIT {
                 "database postgres has ",
                 "rolled back");
 
+        fallback.refusePostgres(cluster.lab.settings().port(), false);
         assertThat(cluster.primary()).isEqualTo(fallback);
+        assertThat(cluster.rowsOf("lost", fallback)).isZero();
         cluster.sql(fallback, CHANGES);
         try (var writer = writer(fallback, "forced")) {
             assertThat(writer.failures()).isEmpty();
+            assertThat(Long.parseLong(writer.acknowledgedIds().getFirst())).isGreaterThan(Long.parseLong(lost));
         }
         assertThat(cluster.sql(fallback, "select to_regclass('late')")).isEmpty();
         assertHealthyOn(FROM);
