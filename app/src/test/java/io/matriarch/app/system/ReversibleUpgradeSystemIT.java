@@ -86,20 +86,20 @@ final class ReversibleUpgradeSystemIT {
             union all select subname from pg_subscription union all select roname::name from pg_replication_origin
             union all select slot_name from pg_replication_slots where slot_type = 'logical'""";
 
-    private enum Victim {
+    enum Victim {
         FALLBACK_AGENT,
         FALLBACK_HOST,
         PRIMARY,
         ORCHESTRATOR
     }
 
-    private enum Phase {
+    enum Phase {
         FOLLOWING,
         COMPARING,
         CATCHING_UP
     }
 
-    private record Kill(Victim victim, Phase phase) {
+    record Kill(Victim victim, Phase phase) {
         @Override
         public String toString() {
             return victim + " " + phase;
