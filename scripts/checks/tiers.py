@@ -28,6 +28,7 @@ FIRST_TIER_TESTS = {
     "DamagedStorageSystemIT": "wal rejoin discard",
     "DriversSystemIT": f"service switchover drain services.md {SIDECARS}",
     "HostMaintenanceSystemIT": "host prepare survey",
+    "ImportSystemIT": "logical",
     "MajorUpgradeSystemIT": "upgrade",
     "ReversibleUpgradeSystemIT": "upgrade logical",
     "SessionPoolingSystemIT": f"service drain {SIDECARS}",

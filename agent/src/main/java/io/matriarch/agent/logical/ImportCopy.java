@@ -60,7 +60,6 @@ final class ImportCopy {
         publication.create(source);
         try (var slot = login.openForReplication().within(Session.SLOW);
                 var asOfSlot = login.open()) {
-            slot.execute("SET lock_timeout = 0");
             var snapshot = slot.rows(
                             "CREATE_REPLICATION_SLOT %s LOGICAL pgoutput EXPORT_SNAPSHOT".formatted(publication.slot()))
                     .getFirst()

@@ -27,6 +27,8 @@ final class Session implements AutoCloseable {
 
     static final Duration USUAL = Duration.ofMinutes(2);
 
+    private static final int FIRST_WITH_TRANSACTION_TIMEOUT = 17;
+
     /** Both sides have to print a row alike, whatever their versions and their owners' settings. */
     private static final String SETTINGS = """
             SET search_path = pg_catalog, pg_temp; SET ROLE NONE;
@@ -84,7 +86,18 @@ final class Session implements AutoCloseable {
 
     static Session remote(String url, Properties properties, String side) throws IOException {
         try {
-            return new Session(DriverManager.getConnection(url, properties), side).begin(SETTINGS);
+            var connection = DriverManager.getConnection(url, properties);
+            var session = new Session(connection, side);
+            if (!properties.containsKey("replication")) {
+                return session.begin(SETTINGS);
+            }
+            // Before 2022 a WAL sender took only one plain statement at a time.
+            for (var name : List.of("statement", "lock", "idle_in_transaction_session")) {
+                session.begin("SET %s_timeout TO 0".formatted(name));
+            }
+            return connection.getMetaData().getDatabaseMajorVersion() >= FIRST_WITH_TRANSACTION_TIMEOUT
+                    ? session.begin("SET transaction_timeout TO 0")
+                    : session;
         } catch (SQLException failed) {
             throw new Failure(side, failed);
         }

@@ -66,7 +66,7 @@ public final class UpgradeBinaries implements AutoCloseable {
     }
 
     /** See upgrade_programs in scripts/postgresql-versions.sh. */
-    private static Path installed(int major) {
+    static Path installed(int major) {
         var cache = System.getenv().getOrDefault("MATRIARCH_POSTGRESQL_CACHE", "/var/tmp/matriarch-postgresql-0");
         return Stream.of(cache + "/", "/usr/lib/postgresql/", "/usr/pgsql-")
                 .map(prefix -> Path.of(prefix + major))

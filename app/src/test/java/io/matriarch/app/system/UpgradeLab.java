@@ -3,6 +3,8 @@ package io.matriarch.app.system;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.HashMap;
+import java.util.Map;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.simulator.installation.Account;
@@ -41,6 +43,9 @@ final class UpgradeLab implements AutoCloseable {
     private final RealTime time = RealTime.real();
     final UpgradeBinaries binaries;
     final Lab lab;
+
+    /** Of the command line. */
+    final Map<String, String> environment = new HashMap<>();
 
     /** @param output standard output and standard error */
     record Run(int exitCode, String output) {}
@@ -204,7 +209,7 @@ final class UpgradeLab implements AutoCloseable {
         return run.output();
     }
 
-    private Run client(LabHost host, int major, String program, String... arguments)
+    Run client(LabHost host, int major, String program, String... arguments)
             throws IOException, InterruptedException {
         return run(command(host, major, program, arguments));
     }
@@ -263,6 +268,7 @@ final class UpgradeLab implements AutoCloseable {
                         Stream.of(arguments))
                 .toList());
         builder.environment().put("MATRIARCH_URL", lab.api().base().toString());
+        builder.environment().putAll(environment);
         builder.environment().put("MATRIARCH_TOKEN", "live-laboratory");
         var run = run(builder);
         System.out.println("$ matriarch " + String.join(" ", arguments) + "\n" + run.output());
