@@ -81,6 +81,21 @@ final class ImportCheck {
         return found;
     }
 
+    /** Owners can have come or gone since the check. Fails for an obstacle in what the copy will restore. */
+    void repeatIn(Session snapshot, Session admin) throws IOException {
+        ofRoles(snapshot, admin);
+        found.addAll(unreplicated(snapshot));
+        requireNone(found);
+    }
+
+    static void requireNone(List<LinkFinding> findings) throws IOException {
+        var obstacle = findings.stream().filter(LinkFinding::blocks).findFirst();
+        if (obstacle.isPresent()) {
+            throw new IOException(
+                    obstacle.get().lines().limit(4).map(String::strip).collect(Collectors.joining(" ")));
+        }
+    }
+
     private void add(List<String> objects, String message, String statement) {
         Publication.add(found, objects, message, statement);
     }
@@ -144,6 +159,31 @@ final class ImportCheck {
 
     private void ofSourceTables(Session source) throws IOException {
         found.addAll(unreplicated(source));
+        add(
+                source.column("""
+                SELECT format('%%s DROP CONSTRAINT %%I', conrelid::regclass, conname) FROM pg_constraint
+                WHERE contype = 'f' AND conrelid IN (SELECT oid FROM %1$s t) AND confrelid NOT IN (SELECT oid FROM %1$s t)
+                AND confrelid NOT IN (SELECT objid FROM pg_depend WHERE classid = 'pg_class'::regclass AND deptype = 'e')""".formatted(scope.relations("rp"))),
+                "these foreign keys refer to a table that is skipped; skip their tables too, or run",
+                "ALTER TABLE %s");
+        add(
+                source.column("""
+                SELECT DISTINCT format('%%s TO %%s', t.oid::regclass, CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END)
+                FROM %s t, aclexplode(relacl) WHERE grantor <> relowner""".formatted(scope.relations("rpvmS"))),
+                "these grants were not made by the owner, so only a superuser could restore them; revoke them, and as the owner run",
+                "GRANT <privileges> ON %s");
+        if (!plan.skippedSchemas().contains("matriarch")
+                && source.holds("SELECT EXISTS (SELECT FROM pg_tables WHERE schemaname = 'matriarch')")) {
+            found.add(LinkFinding.obstacle(
+                    "the schema matriarch is this cluster's own; rename it, or leave it out with --skip-schema",
+                    "ALTER SCHEMA matriarch RENAME TO <another name>"));
+        }
+        warn(
+                source.column("""
+                SELECT pg_describe_object(classid, objid, 0) FROM (SELECT tableoid, oid, relacl FROM pg_class UNION ALL SELECT tableoid, oid, proacl FROM pg_proc) o (classid, objid, acl)
+                LEFT JOIN pg_init_privs ON (classoid, objoid, objsubid) = (classid, objid, 0) WHERE acl IS NOT NULL AND NOT coalesce(acl @> initprivs AND acl <@ initprivs, false)
+                AND ((pg_identify_object(classid, objid, 0)).schema = 'pg_catalog' OR (classid, objid) IN (SELECT classid, objid FROM pg_depend WHERE deptype = 'e'))"""),
+                "changed privileges on objects of PostgreSQL or of an extension are not copied; repeat them here: %s");
         warn(
                 source.column(
                         "SELECT name FROM unnest(%s) name WHERE name NOT IN (SELECT nspname || '.' || relname FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace WHERE relkind = 'r')"
@@ -228,8 +268,11 @@ final class ImportCheck {
                 SELECT DISTINCT pg_get_userbyid(coalesce(s.refobjid, 10)) FROM %s o
                 LEFT JOIN pg_shdepend s ON (s.dbid, s.classid, s.objid, s.deptype) = (%s, o.classid, o.objid, 'o')
                 WHERE o.classid <> 'pg_extension'::regclass
-                UNION SELECT pg_get_userbyid(evtowner) FROM pg_event_trigger UNION SELECT pg_get_userbyid(srvowner) FROM pg_foreign_server ORDER BY 1""".formatted(scope.objects(), THIS_DATABASE));
+                UNION SELECT pg_get_userbyid(evtowner) FROM %s e UNION SELECT pg_get_userbyid(srvowner) FROM pg_foreign_server ORDER BY 1""".formatted(scope.objects(), THIS_DATABASE, Scope.EVENT_TRIGGERS));
         var needed = new ArrayList<>(owners);
+        needed.addAll(
+                source.column("SELECT pg_get_userbyid(nspowner) FROM pg_namespace WHERE nspname <> 'public' AND oid IN "
+                        + scope.schemas()));
         needed.addAll(source.column("""
                 SELECT pg_get_userbyid(refobjid) FROM pg_shdepend, pg_identify_object(classid, objid, objsubid) o WHERE dbid = %s
                 AND (deptype IN ('a', 'r') OR classid IN ('pg_namespace'::regclass, 'pg_default_acl'::regclass))
@@ -241,7 +284,7 @@ final class ImportCheck {
                 "the schema names roles that this cluster lacks; declare them in pg_users, or run here",
                 "CREATE ROLE %s");
         var reasons = new ArrayList<>(admin.column(
-                "SELECT format('%%I is a superuser here, or can become one', rolname) FROM pg_roles r WHERE rolname = ANY (%s) AND (rolname = %s OR %s)"
+                "SELECT format('%%I is a superuser here, or has rights that lead there', rolname) FROM pg_roles r WHERE rolname = ANY (%s) AND (rolname = %s OR rolname ~ '^pg_' OR %s)"
                         .formatted(
                                 Session.array(owners),
                                 Quoting.literal(target.settings()
@@ -254,7 +297,7 @@ final class ImportCheck {
                 SELECT 'only a superuser can create ' || pg_describe_object(classid, objid, 0) FROM (
                     SELECT classid, objid FROM %s o WHERE classid IN ('pg_opclass'::regclass, 'pg_opfamily'::regclass) OR classid = 'pg_proc'::regclass
                         AND objid IN (SELECT p.oid FROM pg_proc p JOIN pg_language l ON l.oid = prolang WHERE prokind <> 'a' AND (NOT lanpltrusted OR proleakproof))
-                    UNION ALL SELECT tableoid, oid FROM pg_event_trigger UNION ALL SELECT tableoid, oid FROM pg_foreign_server) o LIMIT 5""".formatted(scope.objects())));
+                    UNION ALL SELECT tableoid, oid FROM %s e UNION ALL SELECT tableoid, oid FROM pg_foreign_server) o LIMIT 5""".formatted(scope.objects(), Scope.EVENT_TRIGGERS)));
         needsSuperuser = !reasons.isEmpty();
         var untrusted =
                 owners.stream().filter(owner -> !plan.trusted().contains(owner)).toList();
@@ -298,7 +341,8 @@ final class ImportCheck {
                 found.add(LinkFinding.obstacle(
                         "the extension %s is not installed on the primary's host; declare it in pg_extensions"
                                 .formatted(name)));
-            } else if (!(needsSuperuser && plan.trusted().containsAll(owners)) && !available.contains(List.of(name, "t"))) {
+            } else if (!(needsSuperuser && plan.trusted().containsAll(owners))
+                    && !available.contains(List.of(name, "t"))) {
                 found.add(LinkFinding.obstacle(
                         "only a superuser can create the extension %s; declare it for the database, or run in the target"
                                 .formatted(name),

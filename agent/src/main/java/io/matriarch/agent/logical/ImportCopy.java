@@ -29,7 +29,7 @@ final class ImportCopy {
 
     private static final int MOST_LARGE = 200;
     private static final Pattern MADE_BY_SUPERUSER =
-            Pattern.compile("\\d+; \\d+ \\d+ (SCHEMA|(ACL|COMMENT) - (SCHEMA|EXTENSION)) .*");
+            Pattern.compile("(?s)\\d+; \\d+ \\d+ (SCHEMA|ACL pg_catalog|(ACL|COMMENT) - (SCHEMA|EXTENSION)) .*");
 
     private final Link link;
     private final Login login;
@@ -67,6 +67,7 @@ final class ImportCopy {
             asOfSlot.execute("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SET TRANSACTION SNAPSHOT "
                     + Quoting.literal(snapshot));
             publication.recordCatalog(asOfSlot, source);
+            checked.repeatIn(asOfSlot, admin);
             var tables = Integer.parseInt(asOfSlot.value("SELECT count(*) FROM %s t".formatted(scope.tables())));
             status.begin("the schema", tables);
             prepareRoles(checked, asOfSlot, admin);
@@ -97,11 +98,8 @@ final class ImportCopy {
         target.creator().drop(admin);
         target.role().admit(admin, scope);
         link.subscription().create(admin, login.conninfo(passwords));
-        status.activity("ANALYZE and the materialized views");
+        status.activity("ANALYZE");
         admin.within(Session.SLOW).execute("ANALYZE");
-        try (var again = login.open()) {
-            link.refreshViews(again, admin);
-        }
         return status.get().tables();
     }
 
@@ -122,7 +120,7 @@ final class ImportCopy {
             }
         }
         for (var schema : source.rows(
-                "SELECT nspname, pg_get_userbyid(nspowner), obj_description(oid, 'pg_namespace') FROM pg_namespace WHERE oid IN "
+                "SELECT nspname, CASE nspname WHEN 'public' THEN 'pg_database_owner' ELSE pg_get_userbyid(nspowner) END, obj_description(oid, 'pg_namespace') FROM pg_namespace WHERE oid IN "
                         + scope.schemas())) {
             admin.execute(
                     "CREATE SCHEMA IF NOT EXISTS %1$s AUTHORIZATION %2$s; COMMENT ON SCHEMA %1$s IS %3$s; REVOKE ALL ON SCHEMA %1$s FROM PUBLIC; GRANT ALL ON SCHEMA %1$s TO %4$s"
@@ -160,11 +158,14 @@ final class ImportCopy {
         return words;
     }
 
-    /** An entry of the list begins with its number, and the OIDs of its catalog and of its object. */
+    /** An entry has the OIDs of its catalog and of its object. The privileges on an extension's object have only its name. */
     private void listWhatToRestore(ImportCheck checked, Session source, Session admin) throws IOException {
         var left = source.column("""
                 SELECT tableoid || ' ' || oid FROM pg_extension WHERE extname = ANY (%s) OR extnamespace IN (SELECT oid FROM pg_namespace WHERE nspname = ANY (%s))
-                UNION ALL SELECT tableoid || ' ' || oid FROM pg_default_acl WHERE NOT %b AND pg_get_userbyid(defaclrole) <> ALL (%s)""".formatted(
+                UNION ALL SELECT tableoid || ' ' || oid FROM pg_default_acl WHERE NOT %b AND pg_get_userbyid(defaclrole) <> ALL (%s)
+                UNION ALL SELECT nspname || ' ' || quote_ident(name) FROM pg_namespace n JOIN (SELECT tableoid, oid, relnamespace, relname FROM pg_class
+                    UNION ALL SELECT tableoid, oid, pronamespace, proname FROM pg_proc) o (class, object, schema, name) ON n.oid = schema
+                LEFT JOIN pg_depend ON (classid, objid, deptype) = (class, object, 'e') GROUP BY nspname, name HAVING every(objid IS NOT NULL)""".formatted(
                         Session.array(admin.column("SELECT extname FROM pg_extension")),
                         Session.array(scope.skippedSchemas()),
                         checked.needsSuperuser(),
@@ -178,6 +179,8 @@ final class ImportCopy {
                                             && !MADE_BY_SUPERUSER.matcher(entry).matches())
                                     .filter(entry ->
                                             !left.contains(entry.replaceFirst("(?s)\\d+; (\\d+ \\d+) .*", "$1")))
+                                    .filter(entry -> !left.contains(
+                                            entry.replaceFirst("(?s)\\d+; 0 0 ACL (\\S+) \\w+ ([^ (.]+).*", "$1 $2")))
                                     .map(entry -> entry.substring(0, entry.indexOf(';') + 1) + "\n")
                                     .collect(Collectors.joining()));
         }

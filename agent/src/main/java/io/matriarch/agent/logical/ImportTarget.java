@@ -79,13 +79,15 @@ record ImportTarget(Import imported, ServerSettings settings, LinkHost host) {
     /** Each as it follows DROP. */
     List<String> objects(Session admin) throws IOException {
         return admin.column("""
-                SELECT replace(o.type, 'statistics object', 'statistics') || ' IF EXISTS ' || o.identity FROM (
-                    SELECT 1, 'pg_event_trigger'::regclass::oid, oid FROM pg_event_trigger UNION ALL SELECT 2, classid, objid FROM %s x
+                SELECT replace(o.type, 'statistics object', 'statistics') || ' IF EXISTS '
+                    || CASE o.type WHEN 'aggregate' THEN regexp_replace(o.identity, '[(][)]$', '(*)') ELSE o.identity END FROM (
+                    SELECT 1, 'pg_event_trigger'::regclass::oid, oid FROM %s e UNION ALL SELECT 2, classid, objid FROM %s x
                     UNION ALL SELECT 3, 'pg_extension'::regclass, oid FROM pg_extension UNION ALL SELECT 4, 'pg_namespace'::regclass, oid FROM %s n
                     UNION ALL SELECT 5, 'pg_foreign_server'::regclass, oid FROM pg_foreign_server
                     UNION ALL SELECT 5, 'pg_cast'::regclass, oid FROM pg_cast WHERE oid >= 16384
                         AND oid NOT IN (SELECT objid FROM pg_depend WHERE classid = 'pg_cast'::regclass AND deptype IN ('e', 'i'))
-                ) found (turn, classid, objid), pg_identify_object(classid, objid, 0) o ORDER BY turn, objid DESC""".formatted(everything().objects(), everything().schemas()));
+                ) found (turn, classid, objid), pg_identify_object(classid, objid, 0) o ORDER BY turn, objid DESC""".formatted(
+                Scope.EVENT_TRIGGERS, everything().objects(), everything().schemas()));
     }
 
     private String mark(Session admin) throws IOException {

@@ -1,9 +1,9 @@
 package io.matriarch.agent.logical;
 
-import org.jspecify.annotations.Nullable;
 import io.matriarch.agent.postgres.Quoting;
 import io.matriarch.agent.system.ServerProcesses;
 import io.matriarch.core.text.Amounts;
+import io.matriarch.etcd.runtime.Deadline;
 import io.matriarch.protocol.logical.Import;
 import io.matriarch.protocol.logical.LinkFinding;
 import io.matriarch.protocol.logical.LinkOrder;
@@ -15,7 +15,7 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** The steps of an import, on the primary (docs/import.md). */
 final class ImportWork implements LinkWork {
@@ -86,9 +86,9 @@ final class ImportWork implements LinkWork {
                 case PREPARE -> prepare();
                 case FENCE -> fence(order);
                 case OPEN -> confirmOpening();
-                case REOPEN -> reopen();
+                case REOPEN -> reopen(order);
                 case FINISH, CLEAN -> clean(order.step() == LinkStep.FINISH);
-                case ABORT -> abort();
+                case ABORT -> abort(order);
             };
         } catch (IOException failed) {
             throw order.step().mayFail() ? failed : new Unfinished(failed);
@@ -136,7 +136,7 @@ final class ImportWork implements LinkWork {
                 target.close(admin);
                 link.publication().drop(source, host);
                 var check = newCheck();
-                requireNone(check.run(source));
+                ImportCheck.requireNone(check.run(source));
                 var bytes = Long.parseLong(source.value("SELECT pg_database_size(current_database())"));
                 status.change(now -> now.withBytes(bytes));
                 var tables = new ImportCopy(link, login(), target, status, admin.version()).run(check, source, admin);
@@ -155,14 +155,6 @@ final class ImportWork implements LinkWork {
             return target().admin();
         } catch (Session.Failure failed) {
             throw failed.is(NO_DATABASE) ? failed : new Unfinished(failed);
-        }
-    }
-
-    private static void requireNone(List<LinkFinding> findings) throws IOException {
-        var obstacle = findings.stream().filter(LinkFinding::blocks).findFirst();
-        if (obstacle.isPresent()) {
-            throw new IOException(
-                    obstacle.get().lines().limit(4).map(String::strip).collect(Collectors.joining(" ")));
         }
     }
 
@@ -190,7 +182,7 @@ final class ImportWork implements LinkWork {
         }
         var hasCompared = link.prepare(status);
         try (var source = login().open()) {
-            requireNone(newCheck().unreplicated(source));
+            ImportCheck.requireNone(newCheck().unreplicated(source));
             var records = imported().records().withReopenSource(fence().check(source));
             var summary = hasCompared
                     ? "all %d tables have the same rows".formatted(status.get().tables())
@@ -233,14 +225,26 @@ final class ImportWork implements LinkWork {
                                 .formatted(Amounts.duration(records.maxPause()), failed.getMessage())
                         : String.valueOf(failed.getMessage());
                 context.answer(order, Result.failed(why));
-                if (!tooLate.hasPassed()) {
-                    fence.reopen(records.reopenSource());
-                }
+                closeLastSession();
+                host.waiting()
+                        .until(
+                                tooLate,
+                                Duration.ofSeconds(1),
+                                () -> isReopened(fence, records.reopenSource(), tooLate));
                 return Result.failed(why);
             }
             target().open(admin.within(REOPENS_FOR));
             pause = Optional.of(records.maxPause().minus(deadline.left()));
             return Result.done("");
+        }
+    }
+
+    private static boolean isReopened(SourceFence fence, List<String> reopening, Deadline tooLate) {
+        try {
+            fence.reopen(reopening, () -> !tooLate.hasPassed());
+            return true;
+        } catch (IOException unreachable) {
+            return false;
         }
     }
 
@@ -258,9 +262,10 @@ final class ImportWork implements LinkWork {
         }
     }
 
-    private Result reopen() throws IOException {
+    /** A member that was cut off must not undo a later switch. */
+    private Result reopen(LinkOrder order) throws IOException {
         closeLastSession();
-        fence().reopen(imported().records().reopenSource());
+        fence().reopen(imported().records().reopenSource(), () -> context.isCurrent(order));
         return Result.done("");
     }
 
@@ -291,7 +296,8 @@ final class ImportWork implements LinkWork {
             if (refused.is(NO_DATABASE)) {
                 return "has no such database";
             }
-            try (var other = fence().elsewhere().filter(_ -> refused.is(NO_PRIVILEGE)).orElseThrow(() -> refused)) {
+            try (var other =
+                    fence().elsewhere().filter(_ -> refused.is(NO_PRIVILEGE)).orElseThrow(() -> refused)) {
                 publication.dropSlot(other, host);
             }
             return "has no slot of it. The session that had closed it is gone, so later writes there were not looked for, and a superuser has to run DROP PUBLICATION "
@@ -299,11 +305,13 @@ final class ImportWork implements LinkWork {
         }
         var source = lastSession;
         source.execute("SET statement_timeout = 0");
-        if (isChecked && link.subscription().exists(admin)) {
+        var hasSlot = publication.position(source).isPresent();
+        if (isChecked && hasSlot && link.subscription().exists(admin)) {
             requireNoLaterWrites(source, link.subscription().applied(admin));
         }
         publication.drop(source, host);
-        return "has no slot or publication of it";
+        return "has no slot or publication of it"
+                + (isChecked && !hasSlot ? "; the slot was lost, so later writes there were not looked for" : "");
     }
 
     private void closeLastSession() {
@@ -314,9 +322,6 @@ final class ImportWork implements LinkWork {
     /** A message of pgoutput begins with a letter for its kind. */
     private void requireNoLaterWrites(Session source, String applied) throws IOException {
         var publication = link.publication();
-        if (publication.position(source).isEmpty()) {
-            return;
-        }
         publication.release(source, host);
         source.flush();
         var later = source.within(Session.SLOW)
@@ -336,7 +341,7 @@ final class ImportWork implements LinkWork {
         target().role().drop(admin);
     }
 
-    private Result abort() throws IOException {
+    private Result abort(LinkOrder order) throws IOException {
         link.close();
         endPrograms();
         var isEmptied = false;
@@ -350,7 +355,7 @@ final class ImportWork implements LinkWork {
             }
         }
         if (!imported().records().reopenSource().isEmpty()) {
-            reopen();
+            reopen(order);
         }
         try (var source = login().open()) {
             link.publication().drop(source, host);
@@ -367,6 +372,7 @@ final class ImportWork implements LinkWork {
     public void watch(LinkOrder order) throws IOException {
         switch (order.step()) {
             case FOLLOW, VERIFY, PREPARE -> {
+                link.watchTarget();
                 try (var admin = target().admin()) {
                     link.subscription().connectTo(admin, login().conninfo(host.storePasswords(order.link(), login())));
                     target().keepClosed(admin);
@@ -396,6 +402,11 @@ final class ImportWork implements LinkWork {
     private void measure(Session admin) throws IOException {
         var bytes = Long.parseLong(admin.value("SELECT pg_database_size(current_database())"));
         status.change(now -> now.withBytesCopied(bytes));
+    }
+
+    @Override
+    public void rest() {
+        link.close();
     }
 
     @Override

@@ -20,6 +20,14 @@ final class Link implements AutoCloseable {
     /** Longer than PostgreSQL waits before it starts a worker again. */
     private static final Duration WORKER_ABSENT_AT_MOST = Duration.ofSeconds(15);
 
+    /** For the rest of the transaction. */
+    private static final String CLIENTS_SETTINGS = """
+            SELECT set_config(s.name, coalesce(
+                (SELECT substring(own FROM '=(.*)') FROM pg_db_role_setting JOIN pg_database d ON d.oid = setdatabase, unnest(setconfig) own
+                 WHERE datname = current_database() AND setrole = 0 AND split_part(own, '=', 1) = s.name),
+                (SELECT f.setting FROM pg_file_settings f WHERE lower(f.name) = lower(s.name) ORDER BY seqno DESC LIMIT 1), boot_val), true)
+            FROM pg_settings s WHERE s.name IN ('TimeZone', 'IntervalStyle', 'lc_monetary', 'row_security', 'search_path')""";
+
     private static final int MOST_NAMED = 10;
     private static final String NO_WORKER = "the subscription does not run; `matriarch logs` has its error";
 
@@ -70,6 +78,10 @@ final class Link implements AutoCloseable {
 
     Session.Opener reader() {
         return ends.reader();
+    }
+
+    void watchTarget() {
+        comparison.watchTarget();
     }
 
     boolean isCompared() {
@@ -144,14 +156,21 @@ final class Link implements AutoCloseable {
         require(comparison.flaw(source));
     }
 
-    /** PostgreSQL runs each view's query as its owner. One that reads another that is still empty has its turn after that one. */
-    void refreshViews(Session source, Session admin) throws IOException {
+    /**
+     * PostgreSQL runs each view's query as its owner, here with the settings that a client would have. A superuser's view can call any
+     * owner's code, so it is left as it is unless that is trusted.
+     */
+    private void refreshViews(Session source, Session admin) throws IOException {
         var views = "SELECT %s FROM %s v WHERE "
                 .formatted(Scope.qualified(), publication().scope().relations("m"));
-        var filled = source.column(views + "relispopulated");
-        for (var view : admin.column(
-                views + "%s = ANY (%s) ORDER BY oid".formatted(Scope.qualified(), Session.array(filled)))) {
-            admin.within(Session.SLOW).execute("REFRESH MATERIALIZED VIEW " + view);
+        var wanted = """
+                %s = ANY (%s) AND EXISTS (SELECT FROM pg_roles r WHERE r.oid = relowner AND NOT %s OR rolname = '%s' AND rolsuper) ORDER BY v.oid""".formatted(
+                        Scope.qualified(),
+                        Session.array(source.column(views + "relispopulated")),
+                        LinkRole.CAN_BECOME_SUPERUSER,
+                        publication().name());
+        for (var view : admin.column(views + wanted)) {
+            admin.within(Session.SLOW).execute(CLIENTS_SETTINGS + "; REFRESH MATERIALIZED VIEW " + view);
         }
     }
 

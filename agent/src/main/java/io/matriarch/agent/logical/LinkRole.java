@@ -16,7 +16,7 @@ record LinkRole(String name) {
 
     /** A condition on the row {@code r} of {@code pg_roles}. */
     static final String CAN_BECOME_SUPERUSER =
-            "EXISTS (SELECT FROM pg_roles s WHERE (s.rolsuper OR s.rolname ~ '^pg_.*_server_') AND pg_has_role(r.oid, s.oid, 'MEMBER'))";
+            "EXISTS (SELECT FROM pg_roles s WHERE (s.rolsuper OR s.rolname ~ '^pg_.*_server_' OR s.rolcreaterole AND current_setting('server_version_num') < '16') AND pg_has_role(r.oid, s.oid, 'MEMBER'))";
 
     /** Links that start or end side by side share the group. */
     private static final ReentrantLock GROUP = new ReentrantLock();

@@ -14,6 +14,9 @@ interface LinkWork {
         /** The latest one. */
         LinkOrder order();
 
+        /** Whether that order was repeated within the last seconds. */
+        boolean isCurrent(LinkOrder order);
+
         ServerSettings settings();
 
         LinkStatus status();
@@ -37,6 +40,9 @@ interface LinkWork {
 
     /** Brings the status up to date, and mends what a restart or a failover has changed. */
     void watch(LinkOrder order) throws IOException;
+
+    /** Takes the place of {@link #watch} while this member may not work on the link. */
+    default void rest() {}
 
     /** After the last step and the last watch. */
     void end() throws IOException;

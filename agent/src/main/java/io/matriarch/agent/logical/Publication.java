@@ -24,7 +24,7 @@ record Publication(String name, String slot, Scope scope) {
     /** The version of a role's row stands for its password, which may not be read. */
     private static final String CLUSTER = """
             UNION ALL SELECT 'roles or passwords', xmin::text FROM pg_authid
-            UNION ALL SELECT 'memberships', ROW(roleid, member, admin_option)::text FROM pg_auth_members
+            UNION ALL SELECT 'memberships', x::text FROM pg_auth_members x
             UNION ALL SELECT 'databases', ROW(oid, datname, datdba, datacl, datallowconn, datconnlimit)::text FROM pg_database
             UNION ALL SELECT 'settings of roles or databases', x::text FROM pg_db_role_setting x
             UNION ALL SELECT 'tablespaces', x::text FROM pg_tablespace x

@@ -26,6 +26,8 @@ final class RunningLink implements LinkWork.Context {
     /** During a copy, after a step, and while there is trouble. */
     private static final Duration WATCH_CLOSELY = Duration.ofSeconds(2);
 
+    private static final Duration CURRENT_FOR = Duration.ofSeconds(5);
+
     /** What a link needs of its agent. */
     interface Agent {
 
@@ -50,6 +52,7 @@ final class RunningLink implements LinkWork.Context {
     private boolean hasEnded;
     private Deadline nextWatch;
     private Deadline nextAttempt;
+    private Deadline currentUntil;
 
     RunningLink(LinkOrder first, LinkHost host, Agent agent) {
         this.host = host;
@@ -57,12 +60,18 @@ final class RunningLink implements LinkWork.Context {
         order = first;
         nextWatch = host.waiting().deadline(Duration.ZERO);
         nextAttempt = nextWatch;
+        currentUntil = nextWatch;
         work = first instanceof LinkOrder.OfImport ? new ImportWork(this, host) : new FallbackWork(this, host);
     }
 
     @Override
     public LinkOrder order() {
         return order;
+    }
+
+    @Override
+    public synchronized boolean isCurrent(LinkOrder of) {
+        return !hasEnded && of.request().equals(order.request()) && !currentUntil.hasPassed();
     }
 
     @Override
@@ -88,22 +97,21 @@ final class RunningLink implements LinkWork.Context {
             interruptStep();
         }
         order = next;
+        currentUntil = host.waiting().deadline(CURRENT_FOR);
         pursue();
         report();
     }
 
-    /** Called with each order, and every second without one. */
+    /** Called with each order, and after each step of the agent. */
     synchronized void pursue() {
         var now = order;
         if (hasEnded || !agent.mayRun(now)) {
             interruptStep();
-            return;
-        }
-        if (stepper == null && result.isEmpty() && nextAttempt.hasPassed()) {
+        } else if (stepper == null && result.isEmpty() && nextAttempt.hasPassed()) {
             mayInterrupt = now instanceof LinkOrder.OfFallback || now.step() != LinkStep.FENCE;
             stepper = Thread.ofVirtual().name("link").start(() -> step(now));
         }
-        if (watcher == null && nextWatch.hasPassed()) {
+        if (!hasEnded && watcher == null && nextWatch.hasPassed()) {
             watcher = Thread.ofVirtual().name("link-watch").start(() -> watch(now));
         }
     }
@@ -158,7 +166,11 @@ final class RunningLink implements LinkWork.Context {
 
     private void watch(LinkOrder of) {
         try {
-            work.watch(of);
+            if (agent.mayRun(of)) {
+                work.watch(of);
+            } else {
+                work.rest();
+            }
         } catch (IOException failed) {
             status.change(now -> now.withTrouble(Optional.of(words(failed))));
         } catch (RuntimeException bug) {

@@ -12,6 +12,10 @@ import java.util.stream.Stream;
  */
 record Scope(boolean isWholeCluster, List<String> skippedSchemas, List<String> skippedTables) {
 
+    /** A subquery of those that belong to no extension. */
+    static final String EVENT_TRIGGERS =
+            "(SELECT tableoid, * FROM pg_event_trigger WHERE oid NOT IN (SELECT objid FROM pg_depend WHERE classid = 'pg_event_trigger'::regclass AND deptype = 'e'))";
+
     static final Scope WHOLE_CLUSTER = new Scope(true, List.of(), List.of());
 
     /** Matriarch's own schema belongs to each cluster. */

@@ -44,15 +44,24 @@ record Sequences(Scope scope) {
                       AND has_table_privilege(%s, attrelid, 'SELECT') LIMIT 1)
                 FROM %s s JOIN pg_sequence ON seqrelid = s.oid""".formatted(Quoting.literal(reader.value("SELECT current_user")), scope.relations("S")));
         for (var sequence : sequences) {
-            var used = sequence.getLast().isEmpty()
-                    ? ""
-                    : reader.value("BEGIN READ ONLY; %s; ROLLBACK".formatted(sequence.getLast()));
+            var used = sequence.getLast().isEmpty() ? "" : furthest(reader, sequence.getLast());
             admin.execute("""
                     SELECT setval(seqrelid, (reached + seqincrement * least(%d, trunc((bound - reached) / seqincrement / 2)))::bigint)
                     FROM pg_sequence, coalesce(pg_sequence_last_value(seqrelid), seqstart) last, CAST(nullif(%s, '') AS bigint) used, LATERAL (SELECT
                         CASE WHEN seqincrement > 0 THEN least(seqmax, greatest(last, used)) ELSE greatest(seqmin, least(last, used)) END::numeric reached,
                         CASE WHEN seqincrement > 0 THEN seqmax ELSE seqmin END::numeric bound) limits
                     WHERE seqrelid = %s""".formatted(MARGIN, Quoting.literal(used), sequence.getFirst()));
+        }
+    }
+
+    /** Clients wait, so a column that cannot be read at once has only the margin. */
+    private static String furthest(Session reader, String query) throws IOException {
+        try {
+            return reader.value("BEGIN READ ONLY; SET LOCAL statement_timeout = '2s'; " + query);
+        } catch (Session.Failure slowOrRefused) {
+            return "";
+        } finally {
+            reader.execute("ROLLBACK");
         }
     }
 }

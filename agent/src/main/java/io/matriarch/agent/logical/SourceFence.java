@@ -6,11 +6,11 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.function.BooleanSupplier;
 
 /**
- * Closes the source of an import, and opens it again. Applications may log in as the import's own role, so that one loses CONNECT too, if it
- * can get back through another database.
+ * Closes the source of an import, and opens it again. Applications may log in as the import's own role, so that one loses CONNECT too, and
+ * gets it back through another database.
  */
 record SourceFence(Login login, List<String> ignoredRoles, LinkHost host) {
 
@@ -25,11 +25,9 @@ record SourceFence(Login login, List<String> ignoredRoles, LinkHost host) {
                         .formatted(Session.array(ignoredRoles));
     }
 
-    private Gate gate(boolean sparesOwnRole) {
-        var own = Stream.of(login.where().user()).filter(_ -> sparesOwnRole);
+    private Gate gate() {
         return new Gate(
-                login.where().database(),
-                Stream.concat(own, ignoredRoles.stream()).distinct().toList());
+                login.where().database(), ignoredRoles.stream().distinct().toList());
     }
 
     /** A session in another database of the source's server, if the role is admitted to one. */
@@ -46,32 +44,32 @@ record SourceFence(Login login, List<String> ignoredRoles, LinkHost host) {
         return Optional.empty();
     }
 
-    private boolean hasWayBackIn() {
-        var other = elsewhere();
-        other.ifPresent(Session::close);
-        return other.isPresent();
-    }
-
     /** Fails if the source could not be closed now. Returns the statements that would reopen it. */
     List<String> check(Session source) throws IOException {
-        requireClosable(source, hasWayBackIn());
-        return gate(true).reopening(source);
+        var own = login.where().user();
+        if (!ignoredRoles.contains(own)) {
+            elsewhere()
+                    .orElseThrow(() -> new IOException(
+                            "%s can log in neither to postgres nor to template1, so it could not reopen the source; admit it there, or name it with --ignore-role if no application uses it"
+                                    .formatted(own)))
+                    .close();
+        }
+        requireClosable(source);
+        return gate().reopening(source);
     }
 
-    private void requireClosable(Session source, boolean closesOwnRole) throws IOException {
+    private void requireClosable(Session source) throws IOException {
         var objections = source.column("""
                 SELECT DISTINCT CASE
                     WHEN rolsuper THEN format('the superuser %%I is connected, whom nothing can keep out; end its sessions, or name it with --ignore-role if it does not write', usename)
                     WHEN NOT pg_has_role(r.oid, 'USAGE') AND NOT pg_has_role('pg_signal_backend', 'USAGE')
                         THEN format('the sessions of %%I cannot be ended; run GRANT pg_signal_backend TO %%I, or name it with --ignore-role if it does not write', usename, current_user)
-                    WHEN %b AND pg_has_role(r.oid, current_user, 'USAGE')
-                        THEN format('%%I is connected, and would keep CONNECT; let %%I log in to the database postgres too, or stop those clients', usename, current_user)
                 END %s
                 UNION ALL SELECT format('the transaction %%L is prepared; commit it or roll it back', gid) FROM pg_prepared_xacts WHERE database = current_database()
                 UNION ALL SELECT format('the subscription %%1$I writes to the source; run ALTER SUBSCRIPTION %%1$I DISABLE', subname) FROM pg_subscription
                     WHERE subenabled AND subdbid = (SELECT oid FROM pg_database WHERE datname = current_database())
                 UNION ALL SELECT format('the role %%I of --ignore-role does not exist', name) FROM unnest(%s) name WHERE name NOT IN (SELECT rolname FROM pg_roles)
-                UNION ALL SELECT format('%%I no longer owns the database', current_user) FROM pg_database WHERE datname = current_database() AND NOT pg_has_role(datdba, 'USAGE')""".formatted(!closesOwnRole, endable(), Session.array(ignoredRoles))).stream()
+                UNION ALL SELECT format('%%I no longer owns the database', current_user) FROM pg_database WHERE datname = current_database() AND NOT pg_has_role(datdba, 'USAGE')""".formatted(endable(), Session.array(ignoredRoles))).stream()
                 .filter(text -> !text.isEmpty())
                 .limit(10)
                 .toList();
@@ -82,12 +80,10 @@ record SourceFence(Login login, List<String> ignoredRoles, LinkHost host) {
 
     /** What {@link #close} has to run. Fails if {@code recorded} would not undo it. */
     String closing(Session source, List<String> recorded) throws IOException {
-        var closesOwnRole = hasWayBackIn();
-        requireClosable(source, closesOwnRole);
-        if (!gate(true).reopening(source).equals(recorded)) {
+        if (!check(source).equals(recorded)) {
             throw new IOException("the source's grants or settings are no longer as they were recorded");
         }
-        return gate(!closesOwnRole).closing(source);
+        return gate().closing(source);
     }
 
     /** Afterwards no client is connected, and no transaction writes. */
@@ -95,8 +91,16 @@ record SourceFence(Login login, List<String> ignoredRoles, LinkHost host) {
         source.execute("SET statement_timeout = %d"
                 .formatted(Math.max(1, deadline.left().toMillis())));
         source.execute(closing);
+        var admitted = source.column("""
+                SELECT rolname FROM pg_roles WHERE rolcanlogin AND NOT rolsuper AND rolname <> ALL (%s)
+                AND has_database_privilege(oid, current_database(), 'CONNECT') LIMIT 10""".formatted(Session.array(ignoredRoles)));
+        if (!admitted.isEmpty()) {
+            throw new IOException(
+                    "these roles keep CONNECT, as members of an ignored role or by a grant that cannot be revoked: "
+                            + String.join(", ", admitted));
+        }
         Gate.awaitLogins(source, host, deadline);
-        requireClosable(source, true);
+        requireClosable(source);
         var ending = "SELECT pg_terminate_backend(pid) " + endable() + " AND NOT rolsuper";
         if (!host.until(
                 deadline,
@@ -108,9 +112,9 @@ record SourceFence(Login login, List<String> ignoredRoles, LinkHost host) {
 
     /** Fails if a session or a transaction has appeared at the closed source. */
     void requireQuiet(Session source) throws IOException {
-        requireClosable(source, true);
-        if (!writers(source).isEmpty()) {
-            throw new IOException("a transaction writes to the closed source");
+        requireClosable(source);
+        if (!writers(source).isEmpty() || !source.rows("SELECT " + endable()).isEmpty()) {
+            throw new IOException("a client has got into the closed source");
         }
     }
 
@@ -120,16 +124,19 @@ record SourceFence(Login login, List<String> ignoredRoles, LinkHost host) {
     }
 
     /** A closing whose outcome is unknown must not commit afterwards, so its session is ended first. */
-    void reopen(List<String> reopening) throws IOException {
+    void reopen(List<String> reopening, BooleanSupplier isStillWanted) throws IOException {
         try (var session = anywhere()) {
             var ending = """
                     SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = %s AND usename = current_user
-                    AND application_name = 'matriarch' AND state <> 'idle' AND pid <> pg_backend_pid()""".formatted(Quoting.literal(login.where().database()));
+                    AND application_name = 'matriarch' AND pid <> pg_backend_pid()""".formatted(Quoting.literal(login.where().database()));
             if (!host.until(
                     host.waiting().deadline(Duration.ofSeconds(30)),
                     Duration.ofMillis(10),
                     () -> session.rows(ending).isEmpty())) {
                 throw new IOException("the session that has closed the source does not end");
+            }
+            if (!isStillWanted.getAsBoolean()) {
+                throw new IOException("the order to reopen the source is no longer current");
             }
             session.execute(Gate.tolerant(reopening));
         }

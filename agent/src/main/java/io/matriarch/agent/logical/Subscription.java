@@ -64,12 +64,14 @@ record Subscription(Publication publication, LinkHost host) {
     }
 
     /**
-     * Whether all that the source has committed until now is applied in time. {@code latest_end_lsn} comes with a keepalive, which follows
-     * all that was sent before, and which new WAL provokes.
+     * Whether all that the source has committed until now is applied in time. The worker takes its messages in turn, so a keepalive at that
+     * position proves it, and so does any message from beyond it. New WAL provokes one or the other.
      */
     boolean catchesUp(Session source, Session admin, Deadline deadline) throws IOException {
-        var arrived = select("EXISTS (SELECT FROM pg_stat_subscription WHERE subid = s.oid AND latest_end_lsn >= %s)"
-                .formatted(source.flush()));
+        var arrived = select(
+                "EXISTS (SELECT FROM pg_stat_subscription WHERE subid = s.oid AND (latest_end_lsn >= %1$s OR received_lsn > %1$s))"
+                        .formatted(source.flush()));
+        source.flush();
         while (!host.until(
                 host.waiting().deadline(NUDGE),
                 Duration.ofMillis(2),

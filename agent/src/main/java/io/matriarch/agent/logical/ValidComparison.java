@@ -2,10 +2,10 @@ package io.matriarch.agent.logical;
 
 import io.matriarch.etcd.runtime.Deadline;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ValidComparison implements AutoCloseable {
 
-    private record Basis(Session watcher, String slot, String sourceTimeline, List<String> targetCatalog) {}
+    private record Basis(Session watcher, String slot, String sourceHistory, List<String> targetCatalog) {}
 
     private final Publication publication;
     private final ReentrantLock lock = new ReentrantLock();
@@ -33,7 +33,7 @@ final class ValidComparison implements AutoCloseable {
         try {
             var slot = watcher.value(
                     "SELECT slot_name FROM pg_create_logical_replication_slot('matriarch_writes_' || pg_backend_pid(), 'test_decoding', true)");
-            var begun = new Basis(watcher, slot, timeline(source), publication.catalog(watcher));
+            var begun = new Basis(watcher, slot, history(source), publication.catalog(watcher));
             lock.lock();
             try {
                 basis = begun;
@@ -54,17 +54,25 @@ final class ValidComparison implements AutoCloseable {
         return hasPassed;
     }
 
-    /** Why it does not hold, or no longer. It also keeps the slot from retaining WAL, so it has to be called regularly. */
+    /** Why it does not hold, or no longer. */
     Optional<String> flaw(Session source) throws IOException {
-        var timeline = timeline(source);
+        return flaw(history(source)::equals);
+    }
+
+    /** Keeps the slot from retaining WAL, also while the source is unreachable. */
+    void watchTarget() {
+        var _ = flaw(_ -> true);
+    }
+
+    private Optional<String> flaw(Predicate<String> isSameSource) {
         lock.lock();
         try {
             if (basis == null) {
                 return Optional.of("there is no valid comparison");
             }
-            var flaw = timeline.equals(basis.sourceTimeline())
+            var flaw = isSameSource.test(basis.sourceHistory())
                     ? ofTarget(basis)
-                    : Optional.of("the source has a new timeline");
+                    : Optional.of("the source has a new timeline, or a table was rewritten there");
             flaw.ifPresent(_ -> close());
             return flaw;
         } finally {
@@ -90,9 +98,9 @@ final class ValidComparison implements AutoCloseable {
 
     /** Commits in the session that has seen all since the comparison began, and waits for the synchronous standbys. */
     void confirm(Session source, Deadline deadline) throws IOException {
-        var timeline = timeline(source);
+        var history = history(source);
         var known = basis;
-        if (!hasPassed || known == null || !timeline.equals(known.sourceTimeline())) {
+        if (!hasPassed || known == null || !history.equals(known.sourceHistory())) {
             throw new IOException("the comparison is no longer valid");
         }
         lock.lock();
@@ -104,8 +112,11 @@ final class ValidComparison implements AutoCloseable {
         }
     }
 
-    private static String timeline(Session source) throws IOException {
-        return source.value("SELECT left(pg_walfile_name(pg_current_wal_flush_lsn()), 8)");
+    /** ALTER COLUMN ... USING can change every value, unreplicated, and leave no trace but a new version of the column's row. */
+    private static String history(Session source) throws IOException {
+        return source.value("""
+                SELECT left(pg_walfile_name(pg_current_wal_flush_lsn()), 8) || ' ' || coalesce(sum(xmin::text::bigint), 0)
+                FROM pg_attribute WHERE attnum > 0 AND attrelid IN (SELECT prrelid FROM pg_publication_rel)""");
     }
 
     @Override

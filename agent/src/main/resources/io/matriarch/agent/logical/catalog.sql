@@ -1,12 +1,11 @@
 -- A digest of each part of a database's catalog. It leaves out what VACUUM, TRUNCATE, REINDEX and temporary tables change.
--- A column counts with its xmin, because ALTER COLUMN ... USING can rewrite its values and leave the rest as it was.
 WITH schemas AS MATERIALIZED :schemas,
      relations AS MATERIALIZED (SELECT * FROM pg_class WHERE relnamespace IN (TABLE schemas) AND relkind NOT IN ('i', 'I'))
 SELECT part, count(*) || ':' || sum(hashtextextended(definition COLLATE "C", 0)) FROM (
     SELECT 'schemas', x::text FROM pg_namespace x WHERE oid IN (TABLE schemas)
     UNION ALL SELECT 'tables, views or sequences', ROW(oid, relname, relnamespace, relowner, relkind, relpersistence, relacl, reloptions,
         relrowsecurity, relforcerowsecurity, relreplident, relpartbound)::text FROM relations
-    UNION ALL SELECT 'columns', ROW(attrelid, attnum, xmin)::text FROM pg_attribute
+    UNION ALL SELECT 'columns', ROW(attrelid, attnum, attname, atttypid, atttypmod, attnotnull, attidentity, attgenerated, attcollation, attstorage, attacl)::text FROM pg_attribute
         WHERE attnum > 0 AND attrelid IN (SELECT oid FROM relations WHERE relkind <> 'S')
     UNION ALL SELECT 'defaults', x::text FROM pg_attrdef x WHERE adrelid IN (SELECT oid FROM relations)
     UNION ALL SELECT 'constraints', ROW(oid, conname, convalidated, condeferrable, condeferred)::text FROM pg_constraint WHERE connamespace IN (TABLE schemas)

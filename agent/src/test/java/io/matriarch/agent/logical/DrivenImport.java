@@ -1,27 +1,27 @@
 package io.matriarch.agent.logical;
 
-import java.util.stream.Collectors;
-import java.time.Duration;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.agent.postgres.ServerSettings;
+import io.matriarch.agent.server.LocalServers;
+import io.matriarch.agent.system.Waiting;
+import io.matriarch.core.time.Ticker;
+import io.matriarch.etcd.runtime.Pause;
+import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.logical.Import;
 import io.matriarch.protocol.logical.ImportPlan;
-import java.time.Instant;
 import io.matriarch.protocol.logical.LinkFinding;
 import io.matriarch.protocol.logical.LinkOrder;
 import io.matriarch.protocol.logical.LinkReport;
-import io.matriarch.protocol.logical.LinkStep;
-import org.jspecify.annotations.Nullable;
-import io.matriarch.protocol.id.OperationId;
-import java.util.Optional;
-import io.matriarch.etcd.runtime.Pause;
-import java.util.function.Predicate;
-import io.matriarch.protocol.postgres.Secret;
-import io.matriarch.agent.postgres.ServerSettings;
-import io.matriarch.core.time.Ticker;
-import io.matriarch.agent.system.Waiting;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.matriarch.protocol.logical.LinkReport.Result;
-import io.matriarch.agent.server.LocalServers;
+import io.matriarch.protocol.logical.LinkStep;
+import io.matriarch.protocol.postgres.Secret;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Orders the steps of one import as an orchestrator would. */
 final class DrivenImport implements RunningLink.Agent, AutoCloseable {
@@ -43,17 +43,32 @@ final class DrivenImport implements RunningLink.Agent, AutoCloseable {
 
     private void repeat() {
         var order = new LinkOrder.OfImport(
-                new Import(id, id, plan, step, serial, Instant.EPOCH, records, Optional.empty()), Optional.of(new Secret(ImportIT.PASSWORD)));
+                new Import(id, id, plan, step, serial, Instant.EPOCH, records, Optional.empty()),
+                Optional.of(new Secret(ImportIT.PASSWORD)));
         if (link == null) {
-            link = new RunningLink(order, new LinkHost(target.home(), LocalServers.account(), new Waiting(Ticker.system(), Pause.real())), this);
+            link = new RunningLink(
+                    order,
+                    new LinkHost(target.home(), LocalServers.account(), new Waiting(Ticker.system(), Pause.real())),
+                    this);
         }
         link.accept(order);
     }
 
-    Result run(LinkStep next) {
+    void order(LinkStep next) {
         step = next;
         serial++;
-        var result = await(now -> now.request().equals(Long.toString(serial)) && now.result().isPresent()).result().orElseThrow();
+    }
+
+    Result run(LinkStep next) {
+        order(next);
+        return result();
+    }
+
+    Result result() {
+        var result = await(now -> now.request().equals(Long.toString(serial))
+                        && now.result().isPresent())
+                .result()
+                .orElseThrow();
         result.records().ifPresent(recorded -> records = recorded);
         return result;
     }
@@ -84,7 +99,8 @@ final class DrivenImport implements RunningLink.Agent, AutoCloseable {
     String fails(LinkStep next) {
         var result = run(next);
         assertThat(result.succeeded()).as("%s: %s", next, result).isFalse();
-        return result.summary() + "\n" + result.findings().stream().flatMap(LinkFinding::lines).collect(Collectors.joining("\n"));
+        return result.summary() + "\n"
+                + result.findings().stream().flatMap(LinkFinding::lines).collect(Collectors.joining("\n"));
     }
 
     /** The next step is run by another agent. */

@@ -1,22 +1,5 @@
 package io.matriarch.agent.logical;
 
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
-import java.time.Duration;
-import java.io.IOException;
-import io.matriarch.protocol.logical.ImportPlan;
-import io.matriarch.protocol.logical.LinkSource;
-import java.util.List;
-import java.util.Optional;
-import java.nio.file.Path;
-import io.matriarch.agent.postmaster.Programs;
-import io.matriarch.agent.postgres.Quoting;
-import java.sql.SQLException;
-import io.matriarch.agent.sql.Sql;
-import io.matriarch.protocol.postgres.SslMode;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import static io.matriarch.protocol.logical.LinkStep.ABORT;
 import static io.matriarch.protocol.logical.LinkStep.CHECK;
 import static io.matriarch.protocol.logical.LinkStep.CLEAN;
@@ -31,7 +14,24 @@ import static io.matriarch.protocol.logical.LinkStep.VERIFY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.matriarch.agent.postgres.Quoting;
+import io.matriarch.agent.postmaster.Programs;
 import io.matriarch.agent.server.LocalServers;
+import io.matriarch.agent.sql.Sql;
+import io.matriarch.protocol.logical.ImportPlan;
+import io.matriarch.protocol.logical.LinkSource;
+import io.matriarch.protocol.postgres.SslMode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 
 /**
  * The steps of an import between two real servers of the default version. {@code -Dimport.source=BIN} chooses the source's programs, and
@@ -43,8 +43,10 @@ final class ImportIT {
 
     static final String PASSWORD = "it's:a\\secret";
 
-    private static final String ROLES = "CREATE ROLE app LOGIN PASSWORD %s; CREATE ROLE reader LOGIN PASSWORD 'reader'".formatted(Quoting.literal(PASSWORD));
-    private static final String LEFT_AT_SOURCE = "SELECT (SELECT count(*) FROM pg_replication_slots WHERE database = current_database()) + (SELECT count(*) FROM pg_publication)";
+    private static final String ROLES = "CREATE ROLE app LOGIN PASSWORD %s; CREATE ROLE reader LOGIN PASSWORD 'reader'"
+            .formatted(Quoting.literal(PASSWORD));
+    private static final String LEFT_AT_SOURCE =
+            "SELECT (SELECT count(*) FROM pg_replication_slots WHERE database = current_database()) + (SELECT count(*) FROM pg_publication)";
     private static final String ACCESS = """
             SELECT (SELECT array_agg(a::text ORDER BY a::text) FROM aclexplode(coalesce(datacl, acldefault('d', datdba))) a)::text
                 || coalesce((SELECT setconfig::text FROM pg_db_role_setting WHERE setdatabase = d.oid), '') FROM pg_database d WHERE datname = current_database()""";
@@ -60,9 +62,14 @@ final class ImportIT {
         herd = LocalServers.streaming(1);
         target = herd.member(1);
         var major = Integer.parseInt(target.query("SHOW server_version_num")) / 10_000;
-        var bin = System.getProperty("import.source", Programs.require(target.home(), major).directory().toString());
+        var bin = System.getProperty(
+                "import.source",
+                Programs.require(target.home(), major).directory().toString());
         source = new PlainServer(Path.of(bin), "127.0.0.1");
-        source.sql("postgres", ROLES + "; ALTER ROLE app REPLICATION; CREATE ROLE narrow LOGIN REPLICATION IN ROLE app PASSWORD " + Quoting.literal(PASSWORD));
+        source.sql(
+                "postgres",
+                ROLES + "; ALTER ROLE app REPLICATION; CREATE ROLE narrow LOGIN REPLICATION IN ROLE app PASSWORD "
+                        + Quoting.literal(PASSWORD));
         target.execute(ROLES, "ALTER SYSTEM SET wal_retrieve_retry_interval = '100ms'", "SELECT pg_reload_conf()");
     }
 
@@ -75,9 +82,13 @@ final class ImportIT {
     @BeforeEach
     void createDatabases() {
         database = "shop" + ++databases;
-        var create = "CREATE DATABASE %s OWNER app TEMPLATE template0 LOCALE_PROVIDER libc LC_COLLATE 'C' LC_CTYPE 'C'".formatted(database);
+        var create = "CREATE DATABASE %s OWNER app TEMPLATE template0 LOCALE_PROVIDER libc LC_COLLATE 'C' LC_CTYPE 'C'"
+                .formatted(database);
         source.sql("postgres", create.replace("LOCALE_PROVIDER libc", ""));
-        target.execute(Integer.parseInt(target.query("SHOW server_version_num")) >= 150_000 ? create : create.replace("LOCALE_PROVIDER libc", ""));
+        target.execute(
+                Integer.parseInt(target.query("SHOW server_version_num")) >= 150_000
+                        ? create
+                        : create.replace("LOCALE_PROVIDER libc", ""));
         there("CREATE EXTENSION hstore; SET ROLE app; " + Shop.SCHEMA);
     }
 
@@ -114,16 +125,26 @@ final class ImportIT {
 
     private void assertNothingLeft() {
         assertThat(there(LEFT_AT_SOURCE)).isEqualTo("0");
-        assertThat(here("SELECT rolname FROM pg_roles WHERE rolname ~ '%s' UNION ALL SELECT subname FROM pg_subscription WHERE subname ~ '%1$s'".formatted(database + "(_|$)"))).isEmpty();
+        assertThat(here(
+                        "SELECT rolname FROM pg_roles WHERE rolname ~ '%s' UNION ALL SELECT subname FROM pg_subscription WHERE subname ~ '%1$s'"
+                                .formatted(database + "(_|$)")))
+                .isEmpty();
     }
 
     @Test
     void aSwitchUnderLoadKeepsEveryAcknowledgedWriteAlthoughTheApplicationUsesTheSameRole() throws SQLException {
-        there("SET ROLE app; CREATE TABLE large AS SELECT n, repeat('x', 900) FROM generate_series(1, 20000) n; ALTER TABLE large ADD PRIMARY KEY (n)");
+        there(
+                "SET ROLE app; CREATE TABLE large AS SELECT n, repeat('x', 900) FROM generate_series(1, 20000) n; ALTER TABLE large ADD PRIMARY KEY (n)");
+        there(
+                "GRANT ALL ON ALL FUNCTIONS IN SCHEMA public TO reader; GRANT EXECUTE ON FUNCTION pg_ls_dir(text) TO reader; SET ROLE app;"
+                        + "CREATE MATERIALIZED VIEW zone AS SELECT current_setting('TimeZone') AS name; ALTER TABLE counter ADD later int DEFAULT 1");
+        here("ALTER DATABASE %s SET TimeZone = 'Europe/Berlin'".formatted(database));
         var access = here(ACCESS);
         try (var shop = writer();
                 var driven = following()) {
-            assertThatThrownBy(() -> target.connect(database, "app", PASSWORD)).hasMessageContaining("permission denied");
+            assertThatThrownBy(() -> target.connect(database, "app", PASSWORD))
+                    .hasMessageContaining("permission denied");
+            there("VACUUM FULL counter");
             driven.succeeds(VERIFY);
             assertThat(driven.succeeds(PREPARE)).isEqualTo("the last comparison is valid");
             shop.awaitWrites();
@@ -139,8 +160,14 @@ final class ImportIT {
         assertNothingLeft();
         try (var app = target.connect(database, "app", PASSWORD);
                 var reader = target.connect(database, "reader", "reader")) {
-            assertThat(Sql.values(app, "INSERT INTO ledger DEFAULT VALUES RETURNING twice")).containsExactly("2");
-            assertThat(Sql.values(app, "SELECT nextval('unused') UNION ALL SELECT sign(count) FROM total UNION ALL SELECT count(*) FROM large")).containsExactly("77", "1", "20000");
+            assertThat(Sql.values(app, "INSERT INTO ledger DEFAULT VALUES RETURNING twice"))
+                    .containsExactly("2");
+            assertThat(
+                            Sql.values(
+                                    app,
+                                    "SELECT nextval('unused') UNION ALL SELECT sign(count) FROM total UNION ALL SELECT count(*) FROM large"))
+                    .containsExactly("77", "1", "20000");
+            assertThat(Sql.values(app, "SELECT name FROM zone")).containsExactly("Europe/Berlin");
             assertThat(Sql.values(reader, "SELECT id FROM secret")).containsExactly("1");
         }
     }
@@ -172,6 +199,7 @@ final class ImportIT {
 
     @Test
     void aChangedRowAWriterAtTheTargetANewTableAndANewPartitionEachBlockTheSwitch() throws SQLException {
+        there("SET ROLE app; CREATE TABLE note (id int PRIMARY KEY, body text); INSERT INTO note VALUES (1, 'first')");
         var access = there(ACCESS);
         try (var shop = writer();
                 var driven = following()) {
@@ -183,8 +211,13 @@ final class ImportIT {
             assertThat(driven.fails(PREPARE)).contains("public.secret has 2 rows at the source and 1 at the target");
             here("INSERT INTO secret VALUES (2)");
             driven.succeeds(PREPARE);
+            there("ALTER TABLE note ALTER body TYPE text USING 'rewritten'");
+            assertThat(driven.fails(PREPARE)).contains("contents differ");
+            here("UPDATE note SET body = 'rewritten'");
+            driven.succeeds(PREPARE);
             here("UPDATE counter SET v = -1");
-            assertThat(driven.fails(FENCE)).containsAnyOf("a client has written to public.counter", "no valid comparison");
+            assertThat(driven.fails(FENCE))
+                    .containsAnyOf("a client has written to public.counter", "no valid comparison");
 
             try (var admin = source.connect(database, "postgres", "")) {
                 assertThat(driven.fails(PREPARE)).contains("the superuser postgres is connected");
@@ -208,13 +241,18 @@ final class ImportIT {
         }
         assertThat(there(ACCESS)).isEqualTo(access);
         assertNothingLeft();
-        assertThat(here("SELECT relname FROM pg_class WHERE oid >= 16384 UNION ALL SELECT typname FROM pg_type WHERE oid >= 16384 UNION ALL SELECT nspname FROM pg_namespace WHERE nspname ~ 'Odd'")).isEmpty();
+        assertThat(
+                        here(
+                                "SELECT relname FROM pg_class WHERE oid >= 16384 UNION ALL SELECT typname FROM pg_type WHERE oid >= 16384 UNION ALL SELECT nspname FROM pg_namespace WHERE nspname ~ 'Odd'"))
+                .isEmpty();
         target.connect(database, "app", PASSWORD).close();
     }
 
     @Test
     void withoutADecisionTheAgentReopensTheSourceAndALateOneOpensNothing() throws SQLException {
-        there("ALTER DATABASE %s SET default_transaction_read_only = off; REVOKE CONNECT ON DATABASE %1$s FROM PUBLIC; GRANT CONNECT ON DATABASE %1$s TO reader WITH GRANT OPTION".formatted(database));
+        there(
+                "ALTER DATABASE %s SET default_transaction_read_only = off; REVOKE CONNECT ON DATABASE %1$s FROM PUBLIC; GRANT CONNECT ON DATABASE %1$s TO reader WITH GRANT OPTION"
+                        .formatted(database));
         var access = there(ACCESS);
         try (var shop = writer();
                 var driven = following()) {
@@ -223,17 +261,22 @@ final class ImportIT {
             shop.awaitWrites();
             assertThat(there(ACCESS)).isEqualTo(access);
             assertThat(driven.fails(OPEN)).contains("after the deadline");
-            assertThatThrownBy(() -> target.connect(database, "app", PASSWORD)).hasMessageContaining("permission denied");
+            assertThatThrownBy(() -> target.connect(database, "app", PASSWORD))
+                    .hasMessageContaining("permission denied");
 
             driven.succeeds(REOPEN, PREPARE);
             driven.close();
-            assertThat(driven.fails(FENCE)).as("by an agent that has not compared").contains("no valid comparison");
+            assertThat(driven.fails(FENCE))
+                    .as("by an agent that has not compared")
+                    .contains("no valid comparison");
             driven.succeeds(REOPEN, PREPARE, FENCE, OPEN);
 
             there("INSERT INTO secret VALUES (3)");
             assertThat(driven.fails(FINISH)).contains("the source was written after the switch");
             driven.succeeds(CLEAN);
-            assertThat(driven.run(COPY).succeeded()).as("the order of an outdated journal").isFalse();
+            assertThat(driven.run(COPY).succeeded())
+                    .as("the order of an outdated journal")
+                    .isFalse();
             assertThat(here("SELECT id FROM ledger").split(",", -1)).containsAll(shop.acknowledged);
         }
         assertNothingLeft();
@@ -241,7 +284,9 @@ final class ImportIT {
 
     @Test
     void aCopyStartsAnewAndARoleThatReachesNoOtherDatabaseCanSwitch() {
-        there("GRANT CONNECT ON DATABASE %s TO narrow; ALTER ROLE narrow BYPASSRLS; SET ROLE app; ALTER TABLE secret FORCE ROW LEVEL SECURITY; CREATE UNLOGGED TABLE cache AS SELECT 1 n".formatted(database));
+        there(
+                "GRANT CONNECT ON DATABASE %s TO narrow; ALTER ROLE narrow BYPASSRLS; SET ROLE app; ALTER TABLE secret FORCE ROW LEVEL SECURITY; CREATE UNLOGGED TABLE cache AS SELECT 1 n"
+                        .formatted(database));
         try (var shop = writer();
                 var driven = importAs("narrow", List.of(), List.of("public.cache"))) {
             driven.succeeds(CHECK, COPY);
@@ -251,6 +296,12 @@ final class ImportIT {
             source.crash();
             source.start();
             shop.awaitWrites();
+            assertThat(driven.fails(PREPARE)).contains("--ignore-role");
+            driven.records = driven.records.withIgnoredRoles(List.of("narrow", "app"));
+            there("CREATE ROLE heir LOGIN IN ROLE app");
+            driven.succeeds(PREPARE);
+            assertThat(driven.fails(FENCE)).contains("these roles keep CONNECT", "heir");
+            driven.records = driven.records.withIgnoredRoles(List.of("narrow"));
             driven.succeeds(PREPARE, FENCE, OPEN, FINISH);
         }
         assertThat(here(Shop.DIGEST)).isEqualTo(there(Shop.DIGEST));
@@ -272,6 +323,28 @@ final class ImportIT {
     }
 
     @Test
+    void anOwnerThatAppearsWhileTheSlotStartsIsNotTrusted() throws SQLException {
+        there(
+                "CREATE TABLE of_postgres (id int PRIMARY KEY); GRANT CREATE ON SCHEMA public TO reader; GRANT postgres TO narrow");
+        var name = database;
+        try (var late = source.connect(database, "reader", "reader");
+                var driven = importAs("narrow", List.of("app", "postgres"), List.of())) {
+            Sql.values(late, "BEGIN; CREATE FUNCTION late() RETURNS int LANGUAGE sql AS 'SELECT 1'");
+            driven.succeeds(CHECK);
+            driven.order(COPY);
+            driven.await(_ -> !source.sql(
+                            name, "SELECT slot_name FROM pg_replication_slots WHERE database = current_database()")
+                    .isEmpty());
+            Sql.values(late, "COMMIT");
+            assertThat(driven.result().summary()).contains("--trust='reader'");
+            driven.succeeds(ABORT);
+        } finally {
+            there("REVOKE postgres FROM narrow");
+        }
+        assertNothingLeft();
+    }
+
+    @Test
     void noCodeOfTheSourceRunsAsTheSuperuserUnlessAllOwnersAreTrusted() {
         var trace = target.home().directory().resolve("trace");
         there("""
@@ -280,7 +353,8 @@ final class ImportIT {
                     BEGIN RESET ROLE; EXCEPTION WHEN others THEN END;
                     BEGIN COPY (SELECT 1) TO '%s'; EXCEPTION WHEN others THEN END; RETURN $1; END $$;
                 CREATE FUNCTION ran(int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS $$ BEGIN
-                    RETURN CASE current_setting('port') WHEN '%d' THEN public.act($1) ELSE $1 END; END $$;
+                    IF current_setting('port') = '%d' AND to_regproc('public.act') IS NOT NULL THEN RETURN public.act($1); END IF;
+                    RETURN $1; END $$;
                 CREATE DOMAIN watched AS int CHECK (ran(VALUE) > 0);
                 CREATE TABLE planted (id watched PRIMARY KEY, g int GENERATED ALWAYS AS (ran(1)) STORED); CREATE INDEX ON planted ((id + ran(1)));
                 CREATE FUNCTION told(planted) RETURNS text LANGUAGE sql AS 'SELECT public.ran(1)::text'; CREATE CAST (planted AS text) WITH FUNCTION told;
@@ -291,7 +365,8 @@ final class ImportIT {
         }
         assertThat(trace).doesNotExist();
 
-        there("CREATE FUNCTION noted() RETURNS event_trigger LANGUAGE plpgsql AS 'BEGIN END'; CREATE EVENT TRIGGER noted ON ddl_command_end EXECUTE FUNCTION noted()");
+        there(
+                "CREATE FUNCTION noted() RETURNS event_trigger LANGUAGE plpgsql AS 'BEGIN END'; CREATE EVENT TRIGGER noted ON ddl_command_end EXECUTE FUNCTION noted()");
         try (var half = importAs("app", List.of("postgres"), List.of());
                 var trusting = importAs("app", List.of("app", "postgres"), List.of())) {
             assertThat(half.fails(CHECK)).contains("--trust='app'");

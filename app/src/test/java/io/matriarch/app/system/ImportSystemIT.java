@@ -1,30 +1,30 @@
 package io.matriarch.app.system;
 
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import java.util.stream.Collectors;
-import java.sql.DriverManager;
-import org.junit.jupiter.params.provider.EnumSource;
-import java.io.IOException;
-import java.util.List;
-import java.util.Locale;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.matriarch.agent.logical.PlainServer;
-import java.sql.SQLException;
-import io.matriarch.agent.logical.Shop;
-import io.matriarch.agent.sql.Sql;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Timeout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.matriarch.agent.logical.PlainServer;
+import io.matriarch.agent.logical.Shop;
+import io.matriarch.agent.sql.Sql;
+import java.io.IOException;
 import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * {@code matriarch import} from PostgreSQL 12 and 15 into a cluster of 18, under a client with a ledger. {@code -Dimport.sample=FILE} adds
@@ -37,7 +37,8 @@ import java.sql.Connection;
 final class ImportSystemIT {
 
     private static final String PASSWORD = "source-s3cret";
-    private static final String ROLES = "CREATE ROLE app LOGIN PASSWORD 'app'; CREATE ROLE reader LOGIN PASSWORD 'reader'";
+    private static final String ROLES =
+            "CREATE ROLE app LOGIN PASSWORD 'app'; CREATE ROLE reader LOGIN PASSWORD 'reader'";
 
     private enum Victim {
         SOURCE,
@@ -58,7 +59,9 @@ final class ImportSystemIT {
         twelve = new PlainServer(UpgradeBinaries.installed(12).resolve("bin"), address);
         fifteen = new PlainServer(UpgradeBinaries.installed(15).resolve("bin"), address);
         for (var source : List.of(twelve, fifteen)) {
-            source.sql("postgres", ROLES + "; CREATE ROLE mover LOGIN REPLICATION IN ROLE app PASSWORD '%s'".formatted(PASSWORD));
+            source.sql(
+                    "postgres",
+                    ROLES + "; CREATE ROLE mover LOGIN REPLICATION IN ROLE app PASSWORD '%s'".formatted(PASSWORD));
         }
         here("postgres", ROLES);
     }
@@ -76,7 +79,17 @@ final class ImportSystemIT {
     }
 
     private String here(String database, String sql) throws Exception {
-        var run = cluster.client(cluster.primary(), 18, "psql", "-XAtq", "-d", database, "-c", "SET default_transaction_read_only = off", "-c", sql);
+        var run = cluster.client(
+                cluster.primary(),
+                18,
+                "psql",
+                "-XAtq",
+                "-d",
+                database,
+                "-c",
+                "SET default_transaction_read_only = off",
+                "-c",
+                sql);
         assertThat(run.exitCode()).as(run.output()).isZero();
         return run.output();
     }
@@ -92,7 +105,9 @@ final class ImportSystemIT {
     }
 
     private UpgradeLab.Run command(String action, String... options) throws Exception {
-        return cluster.matriarch(Stream.concat(Stream.of("import", action, cluster.lab.cluster().value()), Stream.of(options)).toArray(String[]::new));
+        return cluster.matriarch(
+                Stream.concat(Stream.of("import", action, cluster.lab.cluster().value()), Stream.of(options))
+                        .toArray(String[]::new));
     }
 
     private String succeeds(String action, String... options) throws Exception {
@@ -115,7 +130,7 @@ final class ImportSystemIT {
     private String step() {
         var step = "";
         for (var event : cluster.lab.api().events(1).events()) {
-            
+
             step = switch (event.path("type").asText()) {
                 case "import-started" -> "check";
                 case "import-advanced" -> event.path("step").asText().toLowerCase(Locale.ROOT);
@@ -131,16 +146,21 @@ final class ImportSystemIT {
     }
 
     private Connection application(String database) throws SQLException {
-        return DriverManager.getConnection("jdbc:postgresql://%s/%s".formatted(cluster.primary().address(), database), "app", "app");
+        return DriverManager.getConnection(
+                "jdbc:postgresql://%s/%s".formatted(cluster.primary().address(), database), "app", "app");
     }
 
     private void assertMoved(PlainServer source, String database, Shop shop) throws Exception {
         shop.close();
-        assertThat(here(database, "SELECT id FROM ledger").lines().collect(Collectors.toSet())).containsAll(shop.acknowledged);
+        assertThat(here(database, "SELECT id FROM ledger").lines().collect(Collectors.toSet()))
+                .containsAll(shop.acknowledged);
         assertThat(here(database, Shop.DIGEST)).isEqualTo(source.sql(database, Shop.DIGEST));
-        assertThat(source.sql(database, "SELECT slot_name FROM pg_replication_slots WHERE database = current_database()")).isEmpty();
+        assertThat(source.sql(
+                        database, "SELECT slot_name FROM pg_replication_slots WHERE database = current_database()"))
+                .isEmpty();
         try (var app = application(database)) {
-            assertThat(Sql.values(app, "INSERT INTO ledger DEFAULT VALUES RETURNING twice")).containsExactly("2");
+            assertThat(Sql.values(app, "INSERT INTO ledger DEFAULT VALUES RETURNING twice"))
+                    .containsExactly("2");
         }
     }
 
@@ -151,20 +171,41 @@ final class ImportSystemIT {
                 var recent = shop(fifteen, "recent")) {
             var sample = System.getProperty("import.sample");
             if (sample != null) {
-                fifteen.run("psql", "-Xq", "-v", "ON_ERROR_STOP=1", "-h", fifteen.address, "-p", Integer.toString(fifteen.port), "-U", "postgres", "-f", sample, "recent");
+                fifteen.run(
+                        "psql",
+                        "-Xq",
+                        "-v",
+                        "ON_ERROR_STOP=1",
+                        "-h",
+                        fifteen.address,
+                        "-p",
+                        Integer.toString(fifteen.port),
+                        "-U",
+                        "postgres",
+                        "-f",
+                        sample,
+                        "recent");
             }
             twelve.sql("old", "SET ROLE app; CREATE TABLE keyless (n int)");
-            assertThat(fails("start", from(twelve, "old"), "--dry-run")).contains("ALTER TABLE public.keyless REPLICA IDENTITY FULL;", "--accept-locale");
+            assertThat(fails("start", from(twelve, "old"), "--dry-run"))
+                    .contains("ALTER TABLE public.keyless REPLICA IDENTITY FULL;", "--accept-locale");
             twelve.sql("old", "ALTER TABLE keyless REPLICA IDENTITY FULL");
-            assertThat(succeeds("start", from(twelve, "old"), "--accept-locale", "--dry-run", "--output=json")).contains("\"status\" : \"dry-run\"");
-            assertThat(twelve.sql("old", "SELECT pubname FROM pg_publication UNION ALL SELECT slot_name FROM pg_replication_slots")).isEmpty();
+            assertThat(succeeds("start", from(twelve, "old"), "--accept-locale", "--dry-run", "--output=json"))
+                    .contains("\"status\" : \"dry-run\"");
+            assertThat(twelve.sql(
+                            "old",
+                            "SELECT pubname FROM pg_publication UNION ALL SELECT slot_name FROM pg_replication_slots"))
+                    .isEmpty();
 
             succeeds("start", from(twelve, "old"), "--accept-locale", "--no-wait");
             succeeds("start", from(fifteen, "recent"), "--accept-locale");
             cluster.await("both copies", () -> cluster.hasEvent(1, "import of old: following the source"));
             assertThatThrownBy(() -> application("old")).hasMessageContaining("permission denied");
-            assertThat(succeeds("status")).containsPattern("old .* following .*").containsPattern("recent .* following .*");
-            assertThat(cluster.matriarch("risk", cluster.lab.cluster().value()).output()).contains("retains");
+            assertThat(succeeds("status"))
+                    .containsPattern("old .* following .*")
+                    .containsPattern("recent .* following .*");
+            assertThat(cluster.matriarch("risk", cluster.lab.cluster().value()).output())
+                    .contains("retains");
             assertThat(fails("switch")).contains("--database");
 
             succeeds("verify", "--database=old");
@@ -180,8 +221,14 @@ final class ImportSystemIT {
             assertMoved(twelve, "old", old);
             assertMoved(fifteen, "recent", recent);
         }
-        assertThat(here("postgres", "SELECT rolname FROM pg_roles WHERE rolname ~ '^matriarch_link' UNION ALL SELECT subname FROM pg_subscription")).isEmpty();
-        assertThat(cluster.lab.api().events(1).events().toString() + cluster.succeeds("logs", cluster.lab.cluster().value(), "--since=1h")).doesNotContain(PASSWORD);
+        assertThat(
+                        here(
+                                "postgres",
+                                "SELECT rolname FROM pg_roles WHERE rolname ~ '^matriarch_link' UNION ALL SELECT subname FROM pg_subscription"))
+                .isEmpty();
+        assertThat(cluster.lab.api().events(1).events().toString()
+                        + cluster.succeeds("logs", cluster.lab.cluster().value(), "--since=1h"))
+                .doesNotContain(PASSWORD);
     }
 
     @Test
@@ -189,12 +236,17 @@ final class ImportSystemIT {
     void aNewPartitionBlocksTheSwitchAndAnAbortLeavesBothSidesAsTheyWere() throws Exception {
         try (var shop = shop(fifteen, "changed")) {
             succeeds("start", from(fifteen, "changed"), "--accept-locale");
-            fifteen.sql("changed", "SET ROLE app; CREATE TABLE part2 PARTITION OF part FOR VALUES IN (2); CREATE TABLE later ()");
+            fifteen.sql(
+                    "changed",
+                    "SET ROLE app; CREATE TABLE part2 PARTITION OF part FOR VALUES IN (2); CREATE TABLE later ()");
             assertThat(fails("switch")).contains("not replicated: public.later, public.part2");
             assertThat(cluster.succeeds("abort", cluster.lab.cluster().value())).contains("the target is empty");
             shop.awaitWrites();
         }
-        assertThat(fifteen.sql("changed", "SELECT pubname FROM pg_publication UNION ALL SELECT slot_name FROM pg_replication_slots")).isEmpty();
+        assertThat(fifteen.sql(
+                        "changed",
+                        "SELECT pubname FROM pg_publication UNION ALL SELECT slot_name FROM pg_replication_slots"))
+                .isEmpty();
         application("changed").close();
     }
 
@@ -208,7 +260,10 @@ final class ImportSystemIT {
         try (var shop = shop(fifteen, database)) {
             try (var _ = holding(database, "reader", "SELECT txid_current()")) {
                 succeeds("start", from, "--accept-locale", "--no-wait");
-                cluster.await("the slot", () -> !fifteen.sql(database, "SELECT slot_name FROM pg_replication_slots").isEmpty());
+                cluster.await(
+                        "the slot",
+                        () -> !fifteen.sql(database, "SELECT slot_name FROM pg_replication_slots")
+                                .isEmpty());
                 kill(victim);
             }
             awaitStep("follow", "");
@@ -220,7 +275,12 @@ final class ImportSystemIT {
 
             try (var _ = holding(database, "app", "LOCK TABLE secret")) {
                 succeeds("verify", "--no-wait");
-                cluster.await("the comparison", () -> !fifteen.sql(database, "SELECT pid FROM pg_locks WHERE relation = 'secret'::regclass AND NOT granted").isEmpty());
+                cluster.await(
+                        "the comparison",
+                        () -> !fifteen.sql(
+                                        database,
+                                        "SELECT pid FROM pg_locks WHERE relation = 'secret'::regclass AND NOT granted")
+                                .isEmpty());
                 kill(victim);
             }
             awaitStep("follow");
@@ -228,7 +288,11 @@ final class ImportSystemIT {
 
             try (var _ = holding(database, "reader", "SELECT txid_current()")) {
                 succeeds("switch", "--ignore-role=reader", "--max-pause=8s", "--no-wait");
-                cluster.await("the closed source", () -> fifteen.sql(database, "SELECT has_database_privilege('app', current_database(), 'CONNECT')").equals("f"));
+                cluster.await(
+                        "the closed source",
+                        () -> fifteen.sql(
+                                        database, "SELECT has_database_privilege('app', current_database(), 'CONNECT')")
+                                .equals("f"));
                 kill(victim, shop::awaitWrites);
             }
             awaitStep("follow");
@@ -279,7 +343,8 @@ final class ImportSystemIT {
                 var primary = cluster.primary();
                 primary.crash();
                 meanwhile.run();
-                cluster.await("a failover", () -> !List.of("", primary.toString()).contains(cluster.lab.holder()));
+                cluster.await(
+                        "a failover", () -> !List.of("", primary.toString()).contains(cluster.lab.holder()));
                 primary.boot();
             }
         }

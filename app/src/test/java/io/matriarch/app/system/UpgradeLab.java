@@ -3,8 +3,6 @@ package io.matriarch.app.system;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.HashMap;
-import java.util.Map;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.simulator.installation.Account;
@@ -23,7 +21,9 @@ import java.time.Duration;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -209,8 +209,7 @@ final class UpgradeLab implements AutoCloseable {
         return run.output();
     }
 
-    Run client(LabHost host, int major, String program, String... arguments)
-            throws IOException, InterruptedException {
+    Run client(LabHost host, int major, String program, String... arguments) throws IOException, InterruptedException {
         return run(command(host, major, program, arguments));
     }
 

@@ -11,8 +11,8 @@ import org.h2.jdbc.JdbcConnection;
  * H2's driver, with a file that can be recovered after a crash at any point.
  *
  * <p>H2 finds its last commit by following a chain of up to 22 chunks from the file's header. It may write a commit over one of them
- * before it updates the header, and a crash in between then loses the commits further down the chain. So no space is reused while the
- * file is opened, and afterwards only that of chunks which are older than any chain.
+ * before it updates the header, and a crash in between then loses the commits further down the chain. So H2 only appends while it opens the
+ * file, and afterwards reuses only the space of chunks that are older than any chain.
  */
 public final class H2Driver extends Driver {
 
