@@ -130,6 +130,8 @@ public record Fallback(LinkHost host, OperationId upgrade, ServerSettings settin
         try (var admin = admin("template1")) {
             role().drop(admin);
         }
+        // Another promotion gives it a timeline that the archive has not seen, and whose history is archived.
+        host.files().write(new PrivateServer(host).data().resolve("standby.signal"), "");
         new PrivateServer(host).end(true);
         return notes;
     }

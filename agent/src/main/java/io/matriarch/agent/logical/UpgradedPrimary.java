@@ -30,6 +30,15 @@ public record UpgradedPrimary(
     private static final int FIRST_WAITING_FOR_STANDBY_SLOTS = 17;
     private static final int MOST_NAMED = 20;
 
+    /** The fallback applies each row with the rights of all owners, and runs the functions of checks, indexes and generated columns. */
+    private static final String CODE_BESIDE_OTHERS_TABLES = """
+            SELECT DISTINCT format('in %%s, functions of %%I would run on the fallback with rights to the tables of other owners; allow that with --trust', current_database(), rolname)
+            FROM pg_depend JOIN pg_proc p ON (refclassid, refobjid) = (p.tableoid, p.oid) JOIN pg_roles r ON r.oid = proowner
+            WHERE NOT rolsuper AND rolname <> ALL (%s) AND (classid IN ('pg_constraint'::regclass, 'pg_class'::regclass) OR (classid, objid) IN (
+                SELECT d.tableoid, d.oid FROM pg_attrdef d JOIN pg_attribute ON (attrelid, attnum) = (adrelid, adnum) WHERE attgenerated <> ''))
+            AND EXISTS (SELECT FROM pg_class WHERE relkind = 'r' AND relpersistence = 'p' AND oid >= 16384
+                AND relnamespace::regnamespace::text <> 'matriarch' AND NOT pg_has_role(r.oid, relowner, 'MEMBER'))""";
+
     static List<String> databases(Session admin) throws IOException {
         return admin.column(
                 "SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2 AND datname <> 'template1' ORDER BY 1");
@@ -56,10 +65,13 @@ public record UpgradedPrimary(
     }
 
     /** Fails with all obstacles to an upgrade to that version. Returns notes. */
-    public List<String> check(int version) throws IOException {
+    public List<String> check(int version, List<String> trusted) throws IOException {
         try (var admin = admin("template1")) {
-            return check(version, admin.column("""
+            return check(version, trusted, admin.column("""
                     SELECT 'it needs wal_level = logical' WHERE current_setting('wal_level') <> 'logical'
+                    UNION ALL SELECT 'template1 has tables, and no link could carry their rows' WHERE EXISTS (
+                        SELECT FROM pg_class c WHERE relkind = 'r' AND oid >= 16384 AND NOT EXISTS (SELECT FROM pg_depend WHERE objid = c.oid AND deptype = 'e'))
+                    UNION ALL SELECT format('the database %%I has CONNECTION LIMIT 0', datname) FROM pg_database WHERE datallowconn AND datconnlimit = 0
                     UNION ALL SELECT format('%%s has to be at least %%s for %1$d databases', name, used + %1$d) FROM (VALUES
                         ('max_replication_slots', (SELECT count(*) + 2 FROM pg_replication_slots)),
                         ('max_wal_senders', (SELECT count(*) + 4 FROM pg_stat_replication)),
@@ -67,7 +79,7 @@ public record UpgradedPrimary(
         }
     }
 
-    private List<String> check(int version, List<String> ofSettings) throws IOException {
+    private List<String> check(int version, List<String> trusted, List<String> ofSettings) throws IOException {
         var obstacles = new ArrayList<>(ofSettings);
         var notes = new ArrayList<String>();
         for (var database : databases()) {
@@ -75,6 +87,7 @@ public record UpgradedPrimary(
                 obstacles.addAll(admin.column("""
                         SELECT format('the subscription %I could not go on after a rollback', subname)
                         FROM pg_subscription JOIN pg_database d ON d.oid = subdbid WHERE datname = current_database()"""));
+                obstacles.addAll(admin.column(CODE_BESIDE_OTHERS_TABLES.formatted(Session.array(trusted))));
                 for (var finding : publication(upgrade, database).obstacles(admin, version)) {
                     var more = finding.sql().size() > MOST_NAMED
                             ? "; and %d more".formatted(finding.sql().size() - MOST_NAMED)
@@ -99,8 +112,8 @@ public record UpgradedPrimary(
     }
 
     /** On the new version, before any client and with other settings. The catalog is recorded last, because the grants are part of it. */
-    public void publish(int version) throws IOException {
-        check(version, List.of());
+    public void publish(int version, List<String> trusted) throws IOException {
+        check(version, trusted, List.of());
         var role = new LinkRole(LinkOrder.nameOf(upgrade));
         var password = Login.passwordOf(settings, upgrade);
         var databases = databases();
@@ -133,6 +146,7 @@ public record UpgradedPrimary(
     /** A database may have been renamed since, or copied with its publication. */
     public void unpublish() throws IOException {
         var roles = List.of(new LinkRole(LinkOrder.nameOf(upgrade)), streamRole(upgrade));
+        var failures = new ArrayList<String>();
         for (var database : databases()) {
             try (var admin = admin(database)) {
                 var name = LinkOrder.nameOf(upgrade);
@@ -143,6 +157,9 @@ public record UpgradedPrimary(
                 for (var role : roles) {
                     role.dismiss(admin);
                 }
+            } catch (IOException failed) {
+                // The other databases' slots must not go on retaining WAL.
+                failures.add(String.valueOf(failed.getMessage()));
             }
         }
         try (var admin = admin("template1")) {
@@ -150,6 +167,9 @@ public record UpgradedPrimary(
             admin.execute(
                     "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE starts_with(slot_name, '%s_')"
                             .formatted(LinkOrder.nameOf(upgrade)));
+            if (!failures.isEmpty()) {
+                throw new IOException(String.join("; ", failures));
+            }
             for (var role : roles) {
                 role.drop(admin);
             }
@@ -174,7 +194,7 @@ public record UpgradedPrimary(
         server.take(version);
         server.start(
                 settings.cluster().port(),
-                "host all +%s all scram-sha-256\n".formatted(AccessRules.LINK_GROUP),
+                "host all %s,%s all scram-sha-256\n".formatted(LinkOrder.nameOf(upgrade), streamRole(upgrade).name()),
                 options);
         host.until(host.waiting().deadline(SERVES_AT_MOST), Duration.ofMillis(200), () -> !server.runs());
     }

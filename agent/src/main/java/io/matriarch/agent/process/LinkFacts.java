@@ -22,7 +22,7 @@ final class LinkFacts {
             return state.server().isDown() && state.work().isIdle() ? Role.HELD : Role.OTHER;
         }
         if (persisted.isToLead()) {
-            return state.server().lastPoll().isWritable() ? Role.PRIMARY : Role.OTHER;
+            return state.server().lastPoll().mayBeWritable() ? Role.PRIMARY : Role.OTHER;
         }
         return Role.RELEASED;
     }

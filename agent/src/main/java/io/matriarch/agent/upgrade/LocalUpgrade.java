@@ -186,7 +186,7 @@ public final class LocalUpgrade implements UpgradeSteps {
         }
 
         private StepResult rehearse() throws IOException {
-            var notes = order.reversible() ? primary(queries.targets()).check(order.to()) : List.<String>of();
+            var notes = order.reversible() ? primary(queries.targets()).check(order.to(), order.trustedRoles()) : List.<String>of();
             return rehearsal().rehearse(serverSockets(), order.upgrade().value(), order.trustedRoles(), notes);
         }
 
@@ -202,7 +202,7 @@ public final class LocalUpgrade implements UpgradeSteps {
             try {
                 primary(database -> Sql.Target.copy(settings, socket, database, options)
                                 .withoutFallbacks())
-                        .publish(order.to());
+                        .publish(order.to(), order.trustedRoles());
             } finally {
                 programs.stopFresh();
             }

@@ -151,14 +151,17 @@ final class ReversibleUpgradeSystemIT {
 
     @Test
     @Order(1)
-    void refusesATableWithoutAReplicaIdentity() throws Exception {
-        cluster.sql(cluster.primary(), "alter table keyless replica identity default");
+    void refusesATableWithoutAReplicaIdentityAndCodeThatCouldReachAnotherOwner() throws Exception {
+        cluster.sql(cluster.primary(), """
+                alter table keyless replica identity default; set role live;
+                create function positive(int) returns boolean immutable language sql return $1 > 0;
+                alter table keyless add check (positive(n))""");
         assertExits(
                 1,
                 cluster.upgrade("--to", "18", "--reversible"),
                 "nothing was changed",
-                "ALTER TABLE public.keyless REPLICA IDENTITY FULL");
-        cluster.sql(cluster.primary(), "ALTER TABLE public.keyless REPLICA IDENTITY FULL");
+                "ALTER TABLE public.keyless REPLICA IDENTITY FULL", "functions of live would run on the fallback");
+        cluster.sql(cluster.primary(), "ALTER TABLE public.keyless REPLICA IDENTITY FULL; drop function positive cascade");
         assertHealthyOn(FROM);
     }
 
@@ -191,6 +194,8 @@ final class ReversibleUpgradeSystemIT {
         assertThat(cluster.primary()).isEqualTo(fallback);
         assertThat(cluster.sql(fallback, CONTENTS)).isEqualTo(contents);
         assertThat(cluster.sql(fallback, SEQUENCES)).isEqualTo(sequences);
+        var timeline = cluster.sql(fallback, "select ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int");
+        assertThat(Integer.parseInt(timeline)).as("promoted in private, and again in public").isGreaterThanOrEqualTo(3);
         cluster.sql(fallback, CHANGES);
         assertNothingLost();
         assertHealthyOn(FROM);

@@ -45,7 +45,7 @@ public record WayBack(DecisionContext context, MajorUpgrade upgrade, InstanceId 
                         .map(id -> new WayBack(context, upgrade, id)));
     }
 
-    /** Empty once a rollback has removed the link. */
+    /** Empty once a rollback has removed the link. Another primary makes it a new request, so the fallback is compared again. */
     public Optional<LinkOrder> order() {
         var step = upgrade.phase() == UpgradePhase.COMPARING
                 ? LinkStep.PREPARE
@@ -53,7 +53,7 @@ public record WayBack(DecisionContext context, MajorUpgrade upgrade, InstanceId 
                                 && upgrade.failure().isEmpty()
                         ? LinkStep.FENCE
                         : LinkStep.FOLLOW;
-        var request = step == LinkStep.FOLLOW ? step.name() : step + " " + upgrade.operation();
+        var request = step + " " + (step == LinkStep.FOLLOW ? primary() : upgrade.operation());
         return Optional.<LinkOrder>of(new LinkOrder.OfFallback(
                         upgrade.id(), step, request, upgrade.plan().from(), primary()))
                 .filter(_ -> upgrade.hasDone(fallback, UpgradeStep.VERIFY));

@@ -4,6 +4,7 @@ import static io.matriarch.core.testing.ModelLinks.FOLLOWING;
 import static io.matriarch.core.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.params.provider.ValueSource;
 import io.matriarch.core.cluster.InstanceRows;
 import io.matriarch.core.cluster.ModelCluster;
 import io.matriarch.core.decision.Decision;
@@ -263,10 +264,30 @@ final class WayBackTest {
         assertRolledBack(rollBackUntil(UpgradePhase.ROLLING_BACK).lose(1).runFor(LONG));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPrimaryThatIsLostWhileItReturnsFromACancelledRollbackIsReplaced(boolean quorum) {
+        var model = upgraded(quorum).commanded(ROLLBACK);
+        assertThat(model.runUntil(LONG, () -> model.state().majorUpgrade().orElseThrow().phase() == UpgradePhase.CATCHING_UP)).isTrue();
+        model.commanded(new ClusterCommand.Abort(Optional.empty(), false));
+        assertThat(model.runUntil(LONG, () -> model.state().majorUpgrade().orElseThrow().phase() == UpgradePhase.STARTING)).isTrue();
+
+        model.lose(1).runFor(LONG.multipliedBy(2));
+
+        assertThat(model.state().isLedBy(instance(2))).isTrue();
+    }
+
     @Test
-    void theFallbackFollowsTheNextPrimary() {
+    void noRotationClosesTheWayBack() {
+        assertThat(refusal(cluster.send(new ClusterCommand.Rotate()))).contains("would close the way back");
+    }
+
+    @Test
+    void theFallbackFollowsTheNextPrimaryAndIsComparedAgain() {
+        var before = WayBack.of(cluster.context()).flatMap(WayBack::order).orElseThrow().request();
         cluster.lose(1).runFor(LONG);
 
+        assertThat(WayBack.of(cluster.context()).flatMap(WayBack::order).orElseThrow().request()).isNotEqualTo(before);
         assertThat(WayBack.of(cluster.context()).flatMap(WayBack::order).orElseThrow())
                 .isInstanceOfSatisfying(
                         LinkOrder.OfFallback.class,

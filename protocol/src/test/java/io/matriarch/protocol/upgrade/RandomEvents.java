@@ -477,7 +477,7 @@ public final class RandomEvents {
                 new ImportAdvanced(
                         d.operationId(),
                         d.operationId(),
-                        LinkStep.values()[d.second() % LinkStep.values().length],
+                        List.of(LinkStep.values()).get(d.second() % LinkStep.values().length),
                         "goes on",
                         List.of(),
                         Optional.empty(),
