@@ -1,4 +1,4 @@
-"""Times an import beside pg_dump and pg_restore, and the pause of writes in its switch and in a rollback. Needs root."""
+"""Times an import beside pg_dump and pg_restore, and how long writes pause in a switch or rollback. Needs root."""
 
 import argparse
 import re
@@ -104,14 +104,15 @@ class Bench:
         service = [f"host={self.hosts.address('2')} port=5433"]
         pause = self.pause(service, "upgrade", "pg-test", "--rollback")
         deadline = time.monotonic() + 180
-        while re.search(r"\bupgrade\b", self.hosts.cluster("cli", "operations", "pg-test").stdout) or not self.is_ready():
+        while not self.is_at_rest():
             if time.monotonic() > deadline:
                 raise LabError("the standbys were not cloned")
             time.sleep(2)
         return {"writes pause in `upgrade --rollback`": pause}
 
-    def is_ready(self) -> bool:
-        return self.hosts.cluster("ready", check=False).returncode == 0
+    def is_at_rest(self) -> bool:
+        running = self.hosts.cluster("cli", "operations", "pg-test").stdout
+        return not re.search(r"\bupgrade\b", running) and self.hosts.cluster("ready", check=False).returncode == 0
 
 
 def seconds(command: Callable[[], object]) -> float:

@@ -27,11 +27,6 @@ final class Comparison implements AutoCloseable {
     private static final String BEGIN =
             "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; LOCK TABLE %s IN ACCESS SHARE MODE";
 
-    /** Columns are taken by name, because a restore can change their order. */
-    private static final String TABLES = """
-            SELECT 'ONLY ' || %s, t.oid::regclass, pg_table_size(t.oid) <= %d, (SELECT string_agg(%s, ', ' ORDER BY attname) FROM pg_attribute
-                WHERE attrelid = t.oid AND attnum > 0 AND NOT attisdropped AND attgenerated <> 'v') FROM %s t ORDER BY nspname, relname""";
-
     private record Table(String sql, String name, boolean isSmall, String columns) {}
 
     private final Link link;
@@ -46,12 +41,15 @@ final class Comparison implements AutoCloseable {
     List<String> run(Session source, Session admin, LinkStatus status) throws IOException {
         var sourceRows = opened(link.source());
         var targetRows = opened(link.reader());
+        // Columns are taken by name, because a restore can change their order.
         var tables = source
-                .rows(TABLES.formatted(
-                        Scope.qualified(),
-                        SMALL_BYTES,
-                        Scope.quoted("attname"),
-                        link.publication().scope().tables()))
+                .rows("""
+            SELECT 'ONLY ' || %s, t.oid::regclass, pg_table_size(t.oid) <= %d, (SELECT string_agg(%s, ', ' ORDER BY attname) FROM pg_attribute
+                WHERE attrelid = t.oid AND attnum > 0 AND NOT attisdropped AND attgenerated <> 'v') FROM %s t ORDER BY nspname, relname""".formatted(
+                                Scope.qualified(),
+                                SMALL_BYTES,
+                                Scope.quoted("attname"),
+                                link.publication().scope().tables()))
                 .stream()
                 .map(row -> new Table(row.get(0), row.get(1), row.get(2).equals("t"), row.get(3)))
                 .toList();

@@ -16,6 +16,7 @@ import java.util.SortedMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Collectors;
 
 /** The steps of a fallback's links (docs/major-upgrade.md). */
 final class FallbackWork implements LinkWork {
@@ -116,7 +117,10 @@ final class FallbackWork implements LinkWork {
     public Result run(LinkOrder order) throws IOException {
         if (order.step() == LinkStep.FENCE) {
             complete();
-            return Result.done("");
+            return Result.done(links.values().stream()
+                    .flatMap(Link::advice)
+                    .map(advice -> "; afterwards, " + advice)
+                    .collect(Collectors.joining()));
         }
         try {
             follow();
@@ -128,10 +132,12 @@ final class FallbackWork implements LinkWork {
             for (var link : links.values()) {
                 if (order.step() == LinkStep.PREPARE) {
                     link.prepare(context.status());
-                } else if (!link.isCompared()) {
-                    link.compare(context.status());
+                } else {
+                    link.compareUnlessValid(context.status());
                 }
             }
+        } catch (Session.Failure unreachable) {
+            throw order.step() == LinkStep.FOLLOW ? new Unfinished(unreachable) : unreachable;
         } finally {
             if (order.step() == LinkStep.FOLLOW && !Thread.currentThread().isInterrupted()) {
                 fallback().reconnectAfter(USUAL_RETRY);

@@ -78,7 +78,7 @@ final class ImportCheck {
                     "this cluster has no database %s; declare it in pg_databases with its owner, apply, and check again"
                             .formatted(plan.source().database())));
         }
-        return found;
+        return List.copyOf(found);
     }
 
     /** Owners can have come or gone since the check. Fails for an obstacle in what the copy will restore. */

@@ -131,7 +131,8 @@ final class ImportCopy {
                                     creator));
         }
         for (var grant : source.rows("""
-                SELECT privilege_type, nspname, CASE grantee WHEN 0 THEN '' ELSE pg_get_userbyid(grantee) END, is_grantable
+                SELECT privilege_type, nspname, CASE WHEN grantee = 0 THEN ''
+                    WHEN grantee = nspowner AND nspname = 'public' THEN 'pg_database_owner' ELSE pg_get_userbyid(grantee) END, is_grantable
                 FROM pg_namespace, aclexplode(coalesce(nspacl, acldefault('n', nspowner))) WHERE oid IN\s""" + scope.schemas())) {
             admin.execute("GRANT %s ON SCHEMA %s TO %s%s"
                     .formatted(

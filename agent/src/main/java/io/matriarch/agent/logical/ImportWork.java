@@ -200,6 +200,7 @@ final class ImportWork implements LinkWork {
         lastSession = source;
         try (var admin = target().admin()) {
             link.requireOnlyWriter(source, admin);
+            SourceFence.claim(source, order);
             var closing = fence.closing(source, records.reopenSource());
             var deadline = host.waiting().deadline(records.maxPause());
             var tooLate = host.waiting().deadline(records.maxPause().plus(REOPENS_FOR));
@@ -230,7 +231,7 @@ final class ImportWork implements LinkWork {
                         .until(
                                 tooLate,
                                 Duration.ofSeconds(1),
-                                () -> isReopened(fence, records.reopenSource(), tooLate));
+                                () -> isReopened(fence, records.reopenSource(), order, tooLate));
                 return Result.failed(why);
             }
             target().open(admin.within(REOPENS_FOR));
@@ -239,9 +240,9 @@ final class ImportWork implements LinkWork {
         }
     }
 
-    private static boolean isReopened(SourceFence fence, List<String> reopening, Deadline tooLate) {
+    private static boolean isReopened(SourceFence fence, List<String> reopening, LinkOrder order, Deadline tooLate) {
         try {
-            fence.reopen(reopening, () -> !tooLate.hasPassed());
+            fence.reopen(reopening, order, () -> !tooLate.hasPassed());
             return true;
         } catch (IOException unreachable) {
             return false;
@@ -265,7 +266,7 @@ final class ImportWork implements LinkWork {
     /** A member that was cut off must not undo a later switch. */
     private Result reopen(LinkOrder order) throws IOException {
         closeLastSession();
-        fence().reopen(imported().records().reopenSource(), () -> context.isCurrent(order));
+        fence().reopen(imported().records().reopenSource(), order, () -> context.isCurrent(order));
         return Result.done("");
     }
 

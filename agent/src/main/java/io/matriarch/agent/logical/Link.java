@@ -3,7 +3,9 @@ package io.matriarch.agent.logical;
 import io.matriarch.etcd.runtime.Deadline;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The logical link of one database, and the parts of its switch that an import and a rollback share (docs/adr/0076-one-logical-link.md). A
@@ -52,6 +54,7 @@ final class Link implements AutoCloseable {
     private final ValidComparison comparison;
     private volatile Optional<String> difference = Optional.empty();
     private volatile boolean hadWorker = true;
+    private volatile List<String> staleViews = List.of();
 
     Link(String database, Subscription subscription, Ends ends) {
         this.database = database;
@@ -82,10 +85,6 @@ final class Link implements AutoCloseable {
 
     void watchTarget() {
         comparison.watchTarget();
-    }
-
-    boolean isCompared() {
-        return comparison.hasPassed();
     }
 
     Health health(Session source, Session admin) throws IOException {
@@ -126,14 +125,7 @@ final class Link implements AutoCloseable {
 
     /** Does all of a switch that needs no pause. Returns whether it had to compare. */
     boolean prepare(LinkStatus status) throws IOException {
-        boolean isValid;
-        try (var source = ends.source().open()) {
-            requireIntact(source);
-            isValid = comparison.flaw(source).isEmpty() && comparison.hasPassed();
-        }
-        if (!isValid) {
-            compare(status);
-        }
+        var hasCompared = compareUnlessValid(status);
         try (var source = ends.source().open();
                 var admin = ends.admin().open()) {
             status.activity("the materialized views");
@@ -142,7 +134,18 @@ final class Link implements AutoCloseable {
             awaitSmallLag(source, admin);
             requireOnlyWriter(source, admin);
         }
-        return !isValid;
+        return hasCompared;
+    }
+
+    boolean compareUnlessValid(LinkStatus status) throws IOException {
+        try (var source = ends.source().open()) {
+            requireIntact(source);
+            if (comparison.flaw(source).isEmpty() && comparison.hasPassed()) {
+                return false;
+            }
+        }
+        compare(status);
+        return true;
     }
 
     /** Fails if anything but the subscription has written to the target since the comparison, or is writing. */
@@ -158,20 +161,28 @@ final class Link implements AutoCloseable {
 
     /**
      * PostgreSQL runs each view's query as its owner, here with the settings that a client would have. A superuser's view can call any
-     * owner's code, so it is left as it is unless that is trusted.
+     * owner's code, so it is left as it is if there is such code, and it is not trusted.
      */
     private void refreshViews(Session source, Session admin) throws IOException {
         var views = "SELECT %s FROM %s v WHERE "
                 .formatted(Scope.qualified(), publication().scope().relations("m"));
-        var wanted = """
-                %s = ANY (%s) AND EXISTS (SELECT FROM pg_roles r WHERE r.oid = relowner AND NOT %s OR rolname = '%s' AND rolsuper) ORDER BY v.oid""".formatted(
-                        Scope.qualified(),
-                        Session.array(source.column(views + "relispopulated")),
-                        LinkRole.CAN_BECOME_SUPERUSER,
-                        publication().name());
-        for (var view : admin.column(views + wanted)) {
-            admin.within(Session.SLOW).execute(CLIENTS_SETTINGS + "; REFRESH MATERIALIZED VIEW " + view);
+        var filled =
+                "%s = ANY (%s)".formatted(Scope.qualified(), Session.array(source.column(views + "relispopulated")));
+        var superusers = "(SELECT oid FROM pg_roles WHERE rolsuper)";
+        var isSafe = admin.holds("""
+                SELECT EXISTS (SELECT FROM pg_roles WHERE rolname = '%s' AND rolsuper) OR NOT EXISTS (SELECT FROM pg_proc WHERE proowner NOT IN %2$s
+                    UNION ALL SELECT FROM pg_class WHERE relkind = 'v' AND relowner NOT IN %2$s UNION ALL SELECT FROM pg_type WHERE typtype = 'd' AND typowner NOT IN %2$s)""".formatted(publication().name(), superusers));
+        staleViews = isSafe ? List.of() : admin.column(views + filled + " AND relowner IN " + superusers);
+        for (var view : admin.column(views + filled + " ORDER BY v.oid")) {
+            if (!staleViews.contains(view)) {
+                admin.within(Session.SLOW).execute(CLIENTS_SETTINGS + "; REFRESH MATERIALIZED VIEW " + view);
+            }
         }
+    }
+
+    /** What {@link #prepare} has left for the operator. */
+    Stream<String> advice() {
+        return staleViews.stream().map(view -> about("run REFRESH MATERIALIZED VIEW " + view));
     }
 
     void awaitSmallLag(Session source, Session admin) throws IOException {

@@ -63,7 +63,7 @@ public record LinkHost(Home home, OsAccount account, Waiting waiting) {
                 }
             });
         } catch (UncheckedIOException failed) {
-            throw new IOException(failed.getCause().getMessage(), failed);
+            throw Objects.requireNonNull(failed.getCause());
         }
     }
 

@@ -2,6 +2,7 @@ package io.matriarch.agent.logical;
 
 import io.matriarch.protocol.logical.LinkReport.Status;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 
@@ -11,7 +12,7 @@ final class LinkStatus {
     private final AtomicReference<Status> status = new AtomicReference<>(Status.NONE);
 
     Status get() {
-        return status.get();
+        return Objects.requireNonNull(status.get());
     }
 
     void change(UnaryOperator<Status> how) {

@@ -2,6 +2,7 @@ package io.matriarch.agent.logical;
 
 import io.matriarch.agent.postgres.Quoting;
 import io.matriarch.etcd.runtime.Deadline;
+import io.matriarch.protocol.logical.LinkOrder;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -123,20 +124,29 @@ record SourceFence(Login login, List<String> ignoredRoles, LinkHost host) {
                 SELECT pid FROM pg_stat_activity WHERE datname = current_database() AND backend_xid IS NOT NULL AND usename IS NOT NULL AND pid <> pg_backend_pid()""");
     }
 
+    /** For as long as the session lives, no earlier order reopens the source. */
+    static void claim(Session source, LinkOrder order) throws IOException {
+        source.execute("SELECT pg_try_advisory_lock_shared(hashtext('%s'), %d)"
+                .formatted(LinkOrder.nameOf(order.link()), Integer.parseInt(order.request())));
+    }
+
     /** A closing whose outcome is unknown must not commit afterwards, so its session is ended first. */
-    void reopen(List<String> reopening, BooleanSupplier isStillWanted) throws IOException {
+    void reopen(List<String> reopening, LinkOrder order, BooleanSupplier isStillWanted) throws IOException {
+        var claimed =
+                "SELECT FROM pg_locks WHERE locktype = 'advisory' AND classid = hashtext('%s')::oid AND objsubid = 2 AND objid > %d"
+                        .formatted(LinkOrder.nameOf(order.link()), Integer.parseInt(order.request()));
+        var ending = """
+                SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = %s AND usename = current_user
+                AND application_name = 'matriarch' AND pid <> pg_backend_pid()""".formatted(Quoting.literal(login.where().database()));
         try (var session = anywhere()) {
-            var ending = """
-                    SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = %s AND usename = current_user
-                    AND application_name = 'matriarch' AND pid <> pg_backend_pid()""".formatted(Quoting.literal(login.where().database()));
-            if (!host.until(
-                    host.waiting().deadline(Duration.ofSeconds(30)),
-                    Duration.ofMillis(10),
-                    () -> session.rows(ending).isEmpty())) {
+            var isAlone = host.until(host.waiting().deadline(Duration.ofSeconds(30)), Duration.ofMillis(10), () -> {
+                if (!isStillWanted.getAsBoolean() || !session.rows(claimed).isEmpty()) {
+                    throw new IOException("the order to reopen the source is no longer current");
+                }
+                return session.rows(ending).isEmpty();
+            });
+            if (!isAlone) {
                 throw new IOException("the session that has closed the source does not end");
-            }
-            if (!isStillWanted.getAsBoolean()) {
-                throw new IOException("the order to reopen the source is no longer current");
             }
             session.execute(Gate.tolerant(reopening));
         }

@@ -1,6 +1,5 @@
 package io.matriarch.agent.logical;
 
-import io.matriarch.agent.access.AccessRules;
 import io.matriarch.agent.postgres.Quoting;
 import io.matriarch.agent.postgres.ServerSettings;
 import io.matriarch.agent.sql.Sql;
@@ -30,15 +29,6 @@ public record UpgradedPrimary(
     private static final int FIRST_WAITING_FOR_STANDBY_SLOTS = 17;
     private static final int MOST_NAMED = 20;
 
-    /** The fallback applies each row with the rights of all owners, and runs the functions of checks, indexes and generated columns. */
-    private static final String CODE_BESIDE_OTHERS_TABLES = """
-            SELECT DISTINCT format('in %%s, functions of %%I would run on the fallback with rights to the tables of other owners; allow that with --trust', current_database(), rolname)
-            FROM pg_depend JOIN pg_proc p ON (refclassid, refobjid) = (p.tableoid, p.oid) JOIN pg_roles r ON r.oid = proowner
-            WHERE NOT rolsuper AND rolname <> ALL (%s) AND (classid IN ('pg_constraint'::regclass, 'pg_class'::regclass) OR (classid, objid) IN (
-                SELECT d.tableoid, d.oid FROM pg_attrdef d JOIN pg_attribute ON (attrelid, attnum) = (adrelid, adnum) WHERE attgenerated <> ''))
-            AND EXISTS (SELECT FROM pg_class WHERE relkind = 'r' AND relpersistence = 'p' AND oid >= 16384
-                AND relnamespace::regnamespace::text <> 'matriarch' AND NOT pg_has_role(r.oid, relowner, 'MEMBER'))""";
-
     static List<String> databases(Session admin) throws IOException {
         return admin.column(
                 "SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2 AND datname <> 'template1' ORDER BY 1");
@@ -66,17 +56,21 @@ public record UpgradedPrimary(
 
     /** Fails with all obstacles to an upgrade to that version. Returns notes. */
     public List<String> check(int version, List<String> trusted) throws IOException {
+        List<String> ofServer;
         try (var admin = admin("template1")) {
-            return check(version, trusted, admin.column("""
+            // Pigsty has its heartbeat table in the template, where nothing writes to it.
+            ofServer = admin.column("""
                     SELECT 'it needs wal_level = logical' WHERE current_setting('wal_level') <> 'logical'
-                    UNION ALL SELECT 'template1 has tables, and no link could carry their rows' WHERE EXISTS (
-                        SELECT FROM pg_class c WHERE relkind = 'r' AND oid >= 16384 AND NOT EXISTS (SELECT FROM pg_depend WHERE objid = c.oid AND deptype = 'e'))
+                    UNION ALL SELECT format('in template1, no link could carry the rows of %%s: DROP TABLE %%1$s', oid::regclass) FROM pg_class c
+                        WHERE relkind = 'r' AND oid >= 16384 AND oid::regclass::text <> 'monitor.heartbeat'
+                        AND NOT EXISTS (SELECT FROM pg_depend WHERE objid = c.oid AND deptype = 'e')
                     UNION ALL SELECT format('the database %%I has CONNECTION LIMIT 0', datname) FROM pg_database WHERE datallowconn AND datconnlimit = 0
                     UNION ALL SELECT format('%%s has to be at least %%s for %1$d databases', name, used + %1$d) FROM (VALUES
                         ('max_replication_slots', (SELECT count(*) + 2 FROM pg_replication_slots)),
                         ('max_wal_senders', (SELECT count(*) + 4 FROM pg_stat_replication)),
-                        ('max_worker_processes', 2)) needs (name, used) WHERE used + %1$d > current_setting(name)::int""".formatted(databases(admin).size())));
+                        ('max_worker_processes', 2)) needs (name, used) WHERE used + %1$d > current_setting(name)::int""".formatted(databases(admin).size()));
         }
+        return check(version, trusted, ofServer);
     }
 
     private List<String> check(int version, List<String> trusted, List<String> ofSettings) throws IOException {
@@ -87,7 +81,7 @@ public record UpgradedPrimary(
                 obstacles.addAll(admin.column("""
                         SELECT format('the subscription %I could not go on after a rollback', subname)
                         FROM pg_subscription JOIN pg_database d ON d.oid = subdbid WHERE datname = current_database()"""));
-                obstacles.addAll(admin.column(CODE_BESIDE_OTHERS_TABLES.formatted(Session.array(trusted))));
+                obstacles.addAll(untrustedCode(admin, trusted));
                 for (var finding : publication(upgrade, database).obstacles(admin, version)) {
                     var more = finding.sql().size() > MOST_NAMED
                             ? "; and %d more".formatted(finding.sql().size() - MOST_NAMED)
@@ -109,6 +103,19 @@ public record UpgradedPrimary(
             throw new IOException("it cannot be reversible: " + String.join(". And ", obstacles));
         }
         return notes;
+    }
+
+    /** The fallback applies each row with the rights of all owners, and runs the code of checks, indexes and generated columns. */
+    private static List<String> untrustedCode(Session admin, List<String> trusted) throws IOException {
+        return admin.column("""
+                SELECT DISTINCT format('in %%s, functions of %%I would run on the fallback with rights to the tables of other owners; allow that with --trust',
+                    current_database(), rolname)
+                FROM pg_depend LEFT JOIN pg_operator o ON (refclassid, refobjid) = (o.tableoid, o.oid)
+                JOIN pg_proc p ON p.oid = CASE refclassid WHEN 'pg_proc'::regclass THEN refobjid ELSE oprcode::oid END JOIN pg_roles r ON r.oid = proowner
+                WHERE NOT rolsuper AND rolname <> ALL (%s) AND (classid IN ('pg_constraint'::regclass, 'pg_class'::regclass) OR (classid, objid) IN (
+                    SELECT d.tableoid, d.oid FROM pg_attrdef d JOIN pg_attribute ON (attrelid, attnum) = (adrelid, adnum) WHERE attgenerated <> ''))
+                AND EXISTS (SELECT FROM pg_class c WHERE relkind = 'r' AND relpersistence = 'p' AND c.oid >= 16384
+                    AND c.oid::regclass::text <> 'monitor.heartbeat' AND NOT pg_has_role(r.oid, relowner, 'MEMBER'))""".formatted(Session.array(trusted)));
     }
 
     /** On the new version, before any client and with other settings. The catalog is recorded last, because the grants are part of it. */
@@ -194,7 +201,9 @@ public record UpgradedPrimary(
         server.take(version);
         server.start(
                 settings.cluster().port(),
-                "host all %s,%s all scram-sha-256\n".formatted(LinkOrder.nameOf(upgrade), streamRole(upgrade).name()),
+                "host all %s,%s all scram-sha-256\n"
+                        .formatted(
+                                LinkOrder.nameOf(upgrade), streamRole(upgrade).name()),
                 options);
         host.until(host.waiting().deadline(SERVES_AT_MOST), Duration.ofMillis(200), () -> !server.runs());
     }

@@ -186,7 +186,9 @@ public final class LocalUpgrade implements UpgradeSteps {
         }
 
         private StepResult rehearse() throws IOException {
-            var notes = order.reversible() ? primary(queries.targets()).check(order.to(), order.trustedRoles()) : List.<String>of();
+            var notes = order.reversible()
+                    ? primary(queries.targets()).check(order.to(), order.trustedRoles())
+                    : List.<String>of();
             return rehearsal().rehearse(serverSockets(), order.upgrade().value(), order.trustedRoles(), notes);
         }
 

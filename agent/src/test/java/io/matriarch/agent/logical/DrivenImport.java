@@ -16,8 +16,10 @@ import io.matriarch.protocol.logical.LinkReport;
 import io.matriarch.protocol.logical.LinkReport.Result;
 import io.matriarch.protocol.logical.LinkStep;
 import io.matriarch.protocol.postgres.Secret;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -46,10 +48,7 @@ final class DrivenImport implements RunningLink.Agent, AutoCloseable {
                 new Import(id, id, plan, step, serial, Instant.EPOCH, records, Optional.empty()),
                 Optional.of(new Secret(ImportIT.PASSWORD)));
         if (link == null) {
-            link = new RunningLink(
-                    order,
-                    new LinkHost(target.home(), LocalServers.account(), new Waiting(Ticker.system(), Pause.real())),
-                    this);
+            link = new RunningLink(order, host(), this);
         }
         link.accept(order);
     }
@@ -103,9 +102,26 @@ final class DrivenImport implements RunningLink.Agent, AutoCloseable {
                 + result.findings().stream().flatMap(LinkFinding::lines).collect(Collectors.joining("\n"));
     }
 
-    /** The next step is run by another agent. */
+    /** As a member would that was frozen with that order unread. */
+    void reopenByTheFirstOrder() throws IOException {
+        var password = new Secret(ImportIT.PASSWORD);
+        var order = new LinkOrder.OfImport(
+                new Import(id, id, plan, LinkStep.REOPEN, 1, Instant.EPOCH, records, Optional.empty()),
+                Optional.of(password));
+        new SourceFence(new Login(plan.source(), password, "the source"), List.of(), host())
+                .reopen(records.reopenSource(), order, () -> true);
+    }
+
+    private LinkHost host() {
+        return new LinkHost(target.home(), LocalServers.account(), new Waiting(Ticker.system(), Pause.real()));
+    }
+
     @Override
     public void close() {
+        restartAgent();
+    }
+
+    void restartAgent() {
         if (link != null) {
             assertThat(link.end(Duration.ofSeconds(60))).isTrue();
             link = null;

@@ -150,7 +150,7 @@ final class ImportIT {
             shop.awaitWrites();
             System.out.println(driven.succeeds(FENCE, OPEN));
             driven.succeeds(FINISH);
-            shop.close();
+            shop.stop();
 
             assertThat(here("SELECT id FROM ledger").split(",", -1)).containsAll(shop.acknowledged);
         }
@@ -265,11 +265,15 @@ final class ImportIT {
                     .hasMessageContaining("permission denied");
 
             driven.succeeds(REOPEN, PREPARE);
-            driven.close();
+            driven.restartAgent();
             assertThat(driven.fails(FENCE))
                     .as("by an agent that has not compared")
                     .contains("no valid comparison");
             driven.succeeds(REOPEN, PREPARE, FENCE, OPEN);
+
+            assertThatThrownBy(driven::reopenByTheFirstOrder).hasMessageContaining("no longer current");
+            assertThatThrownBy(() -> source.connect(database, "app", PASSWORD))
+                    .hasMessageContaining("permission denied");
 
             there("INSERT INTO secret VALUES (3)");
             assertThat(driven.fails(FINISH)).contains("the source was written after the switch");
@@ -290,7 +294,7 @@ final class ImportIT {
         try (var shop = writer();
                 var driven = importAs("narrow", List.of(), List.of("public.cache"))) {
             driven.succeeds(CHECK, COPY);
-            driven.close();
+            driven.restartAgent();
             driven.succeeds(COPY, FOLLOW);
             there("INSERT INTO secret VALUES (3)");
             source.crash();
@@ -314,7 +318,7 @@ final class ImportIT {
         try (var shop = writer();
                 var driven = following()) {
             driven.succeeds(PREPARE, FENCE, OPEN);
-            driven.close();
+            driven.restartAgent();
             assertThat(driven.succeeds(OPEN, FINISH)).endsWith("DROP PUBLICATION matriarch_link_" + database);
             assertThat(here("SELECT id FROM ledger").split(",", -1)).containsAll(shop.acknowledged);
         }

@@ -1,13 +1,13 @@
 package io.matriarch.agent.logical;
 
-import java.time.Duration;
-import io.matriarch.core.testing.Eventually;
-import java.util.concurrent.locks.LockSupport;
-import java.sql.SQLException;
 import io.matriarch.agent.sql.Sql;
+import io.matriarch.core.testing.Eventually;
 import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
 
 /** A schema with what logical replication gets wrong most easily, and a client that keeps a ledger of its acknowledged commits. */
 public final class Shop implements AutoCloseable {
@@ -64,7 +64,8 @@ public final class Shop implements AutoCloseable {
 
     private void write(Connection connection) throws SQLException {
         Sql.values(connection, "BEGIN READ WRITE");
-        var id = Sql.values(connection, "INSERT INTO ledger (big) VALUES (repeat('x', 4000)) RETURNING id").getFirst();
+        var id = Sql.values(connection, "INSERT INTO ledger (big) VALUES (repeat('x', 4000)) RETURNING id")
+                .getFirst();
         Sql.values(connection, """
                 UPDATE ledger SET n = n + 1 WHERE id = %1$s - 3; UPDATE counter SET v = v + 1; INSERT INTO part VALUES (%1$s, 0);
                 UPDATE part SET k = 1 WHERE id = %1$s - 1; DELETE FROM part WHERE id = %1$s - 7; COMMIT""".formatted(id));
@@ -74,11 +75,17 @@ public final class Shop implements AutoCloseable {
 
     public void awaitWrites() {
         var before = acknowledged.size();
-        Eventually.asserting(Duration.ofSeconds(60), () -> org.assertj.core.api.Assertions.assertThat(acknowledged).hasSizeGreaterThan(before + 3));
+        Eventually.asserting(
+                Duration.ofSeconds(60),
+                () -> org.assertj.core.api.Assertions.assertThat(acknowledged).hasSizeGreaterThan(before + 3));
     }
 
     @Override
     public void close() {
+        stop();
+    }
+
+    public void stop() {
         running = false;
         try {
             thread.join(Duration.ofSeconds(10));

@@ -40,7 +40,7 @@ final class ImportSystemIT {
     private static final String ROLES =
             "CREATE ROLE app LOGIN PASSWORD 'app'; CREATE ROLE reader LOGIN PASSWORD 'reader'";
 
-    private enum Victim {
+    enum Victim {
         SOURCE,
         ORCHESTRATOR,
         PRIMARY
@@ -291,7 +291,8 @@ final class ImportSystemIT {
                 cluster.await(
                         "the closed source",
                         () -> fifteen.sql(
-                                        database, "SELECT has_database_privilege('app', current_database(), 'CONNECT')")
+                                        "postgres",
+                                        "SELECT has_database_privilege('app', '%s', 'CONNECT')".formatted(database))
                                 .equals("f"));
                 kill(victim, shop::awaitWrites);
             }

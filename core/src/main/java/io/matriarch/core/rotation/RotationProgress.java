@@ -70,8 +70,14 @@ public final class RotationProgress {
                     "it is a standby cluster of %s, whose passwords it has"
                             .formatted(state.upstream().orElseThrow())));
         }
-        if (state.majorUpgrade().filter(upgrade -> upgrade.plan().reversible() && upgrade.phase().mayRollBack()).isPresent()) {
-            return Optional.of(new Refusal.NotReady(state.name(), "new passwords would close the way back from its upgrade; run `matriarch upgrade` with --confirm or --rollback first"));
+        if (state.majorUpgrade()
+                .filter(upgrade ->
+                        upgrade.plan().reversible() && upgrade.phase().mayRollBack())
+                .isPresent()) {
+            return Optional.of(
+                    new Refusal.NotReady(
+                            state.name(),
+                            "new passwords would close the way back from its upgrade; run `matriarch upgrade` with --confirm or --rollback first"));
         }
         var writable = ClusterCondition.hasStablePrimary(state)
                 && state.leader()

@@ -209,7 +209,10 @@ public record WayBack(DecisionContext context, MajorUpgrade upgrade, InstanceId 
                     .hold(state.instances().keySet())
                     .order(List.of(stopped), UpgradeStep.RETURN)
                     .order(List.of(fallback), UpgradeStep.OPEN)
-                    .at(context.now(), "%s has every write; stopping all members".formatted(fallback)));
+                    .at(
+                            context.now(),
+                            "%s has every write; stopping all members%s"
+                                    .formatted(fallback, result().orElseThrow().summary())));
         }
         return result().map(LinkReport.Result::summary)
                 .or(() -> upgrade.result(stopped, UpgradeStep.SERVE).flatMap(StepResult::failure))

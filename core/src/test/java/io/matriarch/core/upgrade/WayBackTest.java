@@ -4,7 +4,6 @@ import static io.matriarch.core.testing.ModelLinks.FOLLOWING;
 import static io.matriarch.core.testing.Scene.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.params.provider.ValueSource;
 import io.matriarch.core.cluster.InstanceRows;
 import io.matriarch.core.cluster.ModelCluster;
 import io.matriarch.core.decision.Decision;
@@ -30,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** pg-test-1 is the primary, and pg-test-3 the fallback. */
 final class WayBackTest {
@@ -268,9 +268,13 @@ final class WayBackTest {
     @ValueSource(booleans = {false, true})
     void aPrimaryThatIsLostWhileItReturnsFromACancelledRollbackIsReplaced(boolean quorum) {
         var model = upgraded(quorum).commanded(ROLLBACK);
-        assertThat(model.runUntil(LONG, () -> model.state().majorUpgrade().orElseThrow().phase() == UpgradePhase.CATCHING_UP)).isTrue();
+        assertThat(model.runUntil(
+                        LONG, () -> model.state().majorUpgrade().orElseThrow().phase() == UpgradePhase.CATCHING_UP))
+                .isTrue();
         model.commanded(new ClusterCommand.Abort(Optional.empty(), false));
-        assertThat(model.runUntil(LONG, () -> model.state().majorUpgrade().orElseThrow().phase() == UpgradePhase.STARTING)).isTrue();
+        assertThat(model.runUntil(
+                        LONG, () -> model.state().majorUpgrade().orElseThrow().phase() == UpgradePhase.STARTING))
+                .isTrue();
 
         model.lose(1).runFor(LONG.multipliedBy(2));
 
@@ -284,10 +288,17 @@ final class WayBackTest {
 
     @Test
     void theFallbackFollowsTheNextPrimaryAndIsComparedAgain() {
-        var before = WayBack.of(cluster.context()).flatMap(WayBack::order).orElseThrow().request();
+        var before = WayBack.of(cluster.context())
+                .flatMap(WayBack::order)
+                .orElseThrow()
+                .request();
         cluster.lose(1).runFor(LONG);
 
-        assertThat(WayBack.of(cluster.context()).flatMap(WayBack::order).orElseThrow().request()).isNotEqualTo(before);
+        assertThat(WayBack.of(cluster.context())
+                        .flatMap(WayBack::order)
+                        .orElseThrow()
+                        .request())
+                .isNotEqualTo(before);
         assertThat(WayBack.of(cluster.context()).flatMap(WayBack::order).orElseThrow())
                 .isInstanceOfSatisfying(
                         LinkOrder.OfFallback.class,

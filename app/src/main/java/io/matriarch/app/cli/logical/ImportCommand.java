@@ -85,7 +85,7 @@ public final class ImportCommand extends CommandGroup {
 
         @Override
         public Duration timeout() {
-            return Duration.ofHours(48);
+            return Duration.ofDays(2);
         }
     }
 
