@@ -299,11 +299,12 @@ public final class UpgradeRollback {
                 });
     }
 
-    /** Starts the primary again that was stopped for the fallback. Its standbys have kept running. */
+    /** Starts the primary again that was stopped for the fallback. Synchronous standbys stop meanwhile, for {@link #withoutLostPrimary}. */
     List<ClusterEvent> backToPrimary(String why) {
         var start = new UpgradeTransition(state, UpgradePhase.STARTING)
                 .as(context.ids().next())
                 .inNextEpoch(observed)
+                .hold(state.standbys().standbys())
                 .withPrimary(
                         leader(),
                         state.system().orElseThrow(),

@@ -73,6 +73,7 @@ public final class ModelCluster {
     private Instant now = Instant.parse("2026-01-01T00:00:00Z");
     private Observations observed = Observations.none(now);
     private Optional<InstanceId> holder = Optional.of(instance(1));
+    private Optional<InstanceId> lastHolder = Optional.empty();
     private Instant renewedAt = now;
     private Epoch taken = Epoch.NONE;
     private Optional<StoredStandbys> standbys = Optional.empty();
@@ -115,6 +116,7 @@ public final class ModelCluster {
         copy.now = now;
         copy.observed = observed;
         copy.holder = holder;
+        copy.lastHolder = lastHolder;
         copy.renewedAt = renewedAt;
         copy.taken = taken;
         copy.standbys = standbys;
@@ -348,11 +350,13 @@ public final class ModelCluster {
     }
 
     private void observeEtcd() {
+        lastHolder = holder.or(() -> lastHolder);
         renewedAt = holder.filter(id -> !host(id).lost).isPresent() ? now : renewedAt;
         holder = holder.filter(_ ->
                 now.isBefore(renewedAt.plus(Timings.of(state.settings()).lease().ttl())));
         var key = holder.<LeaderKey>map(id -> new LeaderKey.Held(id.value(), taken, 1, standbys))
-                .orElseGet(() -> new LeaderKey.Absent(taken, 1).withStandbys(standbys));
+                .orElseGet(() -> new LeaderKey.Absent(
+                        taken, 1, standbys, 0, Optional.empty(), lastHolder.map(InstanceId::value)));
         observed = key.equals(observed.key()) ? observed : observed.keySeen(key, now);
     }
 
