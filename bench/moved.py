@@ -90,6 +90,7 @@ class Bench:
         figures = {"`pg_dump` and `pg_restore`": seconds(by_hand)}
         self.here(*empty)
         start = ["start", "pg-test", "--from", f"postgresql://test@{self.source}/shop", "--accept-locale"]
+        start.append("--trust=test")  # a superuser in the lab
         figures["`import start`"] = seconds(lambda: self.hosts.cluster("cli", "import", *start, "-j", self.jobs))
         figures["`import verify`"] = seconds(lambda: self.hosts.cluster("cli", "import", "verify", "pg-test"))
         servers = [f"host={host} dbname=shop" for host in (self.source, self.hosts.address("1"))]
