@@ -17,6 +17,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -42,6 +43,10 @@ final class Watchdog {
     private final Path data;
     private final Ticker ticker;
     private final Thread watcher;
+
+    /** The watcher's permit is not enough, because its wait for a signal's shell uses that up. */
+    private final AtomicBoolean isWoken = new AtomicBoolean();
+
     private final long callNotAfter;
     private volatile Path home;
     private volatile WatchdogDeadline watchdogDeadline;
@@ -119,7 +124,7 @@ final class Watchdog {
 
     private synchronized void disconnected() {
         connected--;
-        LockSupport.unpark(watcher);
+        wake();
     }
 
     /** Once a later agent has sent an order, the earlier one is dead, and what is left in its socket is outdated. */
@@ -136,7 +141,7 @@ final class Watchdog {
         if (watchdogDeadline instanceof WatchdogDeadline.Disarmed) {
             disarms++;
         }
-        LockSupport.unpark(watcher);
+        wake();
         return true;
     }
 
@@ -234,7 +239,7 @@ final class Watchdog {
         stoppedScans = 0;
         if (setMayBeFrozen(false) && !((earlyStop.isDone() || endsInTime(earlyStop)) && signal("CONT", processes()))) {
             setMayBeFrozen(true);
-            LockSupport.unpark(watcher);
+            wake();
         }
     }
 
@@ -245,8 +250,15 @@ final class Watchdog {
         return before;
     }
 
-    private static void sleep(long nanos) {
-        LockSupport.parkNanos(Math.clamp(nanos, 1, MAX_SLEEP.toNanos()));
+    private void wake() {
+        isWoken.set(true);
+        LockSupport.unpark(watcher);
+    }
+
+    private void sleep(long nanos) {
+        if (!isWoken.getAndSet(false)) {
+            LockSupport.parkNanos(Math.clamp(nanos, 1, MAX_SLEEP.toNanos()));
+        }
     }
 
     private synchronized boolean wasConnectedTo() {

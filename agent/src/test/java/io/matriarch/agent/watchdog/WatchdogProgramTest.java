@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -225,6 +226,22 @@ class WatchdogProgramTest {
         assertThat(System.nanoTime() - end).isPositive();
         Eventually.within(LIMIT, () -> !Files.exists(watchdog.socket()));
         assertThat(Processes.in(data)).hasSize(3);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void enforcesADeadlineThatArrivesWhileItThaws(Program program) throws IOException {
+        var server = shell(data, "exec sleep 300");
+        start(program);
+        try (var wire = connect()) {
+            order(wire, 1, new WatchdogDeadline.Disarmed(), System.nanoTime() + HOUR);
+            Eventually.within(LIMIT, () -> stopped() == 1);
+            order(wire, 2, new WatchdogDeadline.Disarmed(), System.nanoTime());
+            LockSupport.parkNanos(Duration.ofMillis(2).toNanos());
+            order(wire, 3, new WatchdogDeadline.Armed(System.nanoTime()));
+
+            Eventually.within(LIMIT, () -> !server.isAlive());
+        }
     }
 
     @ParameterizedTest
