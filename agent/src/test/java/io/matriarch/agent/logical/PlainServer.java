@@ -1,20 +1,20 @@
 package io.matriarch.agent.logical;
 
-import java.sql.DriverManager;
-import java.time.Duration;
-import java.nio.file.Files;
+import io.matriarch.agent.server.LocalServers;
+import io.matriarch.agent.sql.Sql;
+import io.matriarch.agent.system.ProgramRunner;
+import io.matriarch.agent.system.ServerFiles;
 import io.matriarch.etcd.runtime.FreePort;
 import java.io.IOException;
-import java.util.List;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import io.matriarch.agent.system.ProgramRunner;
-import java.sql.SQLException;
-import io.matriarch.agent.system.ServerFiles;
-import io.matriarch.agent.sql.Sql;
 import java.nio.file.StandardOpenOption;
-import java.util.stream.Stream;
 import java.sql.Connection;
-import io.matriarch.agent.server.LocalServers;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
 
 /** A PostgreSQL that Matriarch does not manage. The superuser is trusted, and every other role needs its password. */
 public final class PlainServer implements AutoCloseable {
@@ -32,8 +32,7 @@ public final class PlainServer implements AutoCloseable {
         LocalServers.account().own(directory);
         run("initdb", "-N", "-U", "postgres", "-E", "UTF8", "--locale=C", "-D", "data");
         Files.writeString(
-                directory.resolve("data/postgresql.conf"),
-                """
+                directory.resolve("data/postgresql.conf"), """
                 listen_addresses = '%s'
                 port = %d
                 unix_socket_directories = ''
@@ -42,8 +41,7 @@ public final class PlainServer implements AutoCloseable {
                 max_replication_slots = 30
                 shared_buffers = 64MB
                 password_encryption = 'scram-sha-256'
-                """.formatted(address, port),
-                StandardOpenOption.APPEND);
+                """.formatted(address, port), StandardOpenOption.APPEND);
         Files.writeString(
                 directory.resolve("data/pg_hba.conf"),
                 "host all postgres all trust\nhost postgres,template1 narrow all reject\nhost all all all scram-sha-256\n");
@@ -68,7 +66,9 @@ public final class PlainServer implements AutoCloseable {
 
     public Connection connect(String database, String user, String password) throws SQLException {
         return DriverManager.getConnection(
-                "jdbc:postgresql://%s:%d/%s?connectTimeout=3&socketTimeout=120".formatted(address, port, database), user, password);
+                "jdbc:postgresql://%s:%d/%s?connectTimeout=3&socketTimeout=120".formatted(address, port, database),
+                user,
+                password);
     }
 
     /** As the superuser, also in a closed database. Returns the first column of the first statement. */
