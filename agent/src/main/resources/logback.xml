@@ -12,6 +12,8 @@
   <logger name="org.flywaydb" level="WARN"/>
   <!-- It would warn at each start that it has not verified this version of H2. -->
   <logger name="org.flywaydb.core.internal.database.base.Database" level="ERROR"/>
+  <!-- It would warn at each start that H2Driver is not registered, which is intended: only the journal uses that driver. -->
+  <logger name="com.zaxxer.hikari.util.DriverDataSource" level="ERROR"/>
   <logger name="io.grpc" level="WARN"/>
   <logger name="io.netty" level="WARN"/>
   <logger name="io.vertx" level="WARN"/>

@@ -7,6 +7,8 @@
     </encoder>
   </appender>
   <logger name="org.flywaydb.core.internal.database.base.Database" level="ERROR"/>
+  <!-- It would warn at each start that H2Driver is not registered, which is intended: only the journal uses that driver. -->
+  <logger name="com.zaxxer.hikari.util.DriverDataSource" level="ERROR"/>
   <root level="WARN">
     <appender-ref ref="STDOUT"/>
   </root>
