@@ -14,6 +14,11 @@ import io.matriarch.persistence.journal.JournalConfig;
 import io.matriarch.persistence.journal.JournalDatabase;
 import io.matriarch.persistence.secret.JdbcSecretStore;
 import io.matriarch.persistence.secret.SecretEncryption;
+import io.matriarch.persistence.token.JdbcTokenStore;
+import io.matriarch.persistence.token.StoredToken;
+import io.matriarch.protocol.access.ApiRole;
+import io.matriarch.protocol.access.Attribution;
+import io.matriarch.protocol.access.Caller;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.postgres.Secret;
 import java.io.IOException;
@@ -23,8 +28,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -83,6 +90,40 @@ final class JournalCommandTest {
         for (var secret : List.of(Path.of(file), directory.resolve("restored.mv.db"))) {
             assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(secret)))
                     .isEqualTo("rw-------");
+        }
+    }
+
+    @Test
+    void aTokenThatWasRevokedAfterTheBackupDoesNotComeBackUnlessAskedFor() throws IOException {
+        var now = Instant.now();
+        var root = new Attribution("root", Optional.empty(), Optional.empty());
+        try (var database = JournalDatabase.open(JournalConfig.inFile(directory.resolve("first")))) {
+            var alice = new Caller("alice", ApiRole.ADMIN, List.of());
+            new JdbcTokenStore(database.dataSource())
+                    .create(new StoredToken(alice, "hash", now, "root", now.plusSeconds(3600), Optional.empty()), root);
+        }
+        journal("backup", file, "--config", config("first"));
+
+        assertThat(journal("restore", file, "--config", config("second")).out()).contains("revoked tokens: alice;");
+        assertThat(stateOfTokenIn("second")).isEqualTo(StoredToken.State.REVOKED);
+
+        var json = new ObjectMapper()
+                .readTree(journal("restore", file, "--config", config("third"), "--output", "json")
+                        .out());
+        assertThat(json.get("revokedTokens")).hasToString("[\"alice\"]");
+
+        assertThat(journal("restore", file, "--config", config("kept"), "--keep-tokens")
+                        .out())
+                .doesNotContain("revoked");
+        assertThat(stateOfTokenIn("kept")).isEqualTo(StoredToken.State.ACTIVE);
+
+        journal("migrate", "--from", config("first"), "--to", config("moved"));
+        assertThat(stateOfTokenIn("moved")).isEqualTo(StoredToken.State.ACTIVE);
+    }
+
+    private StoredToken.State stateOfTokenIn(String journal) {
+        try (var database = JournalDatabase.open(JournalConfig.inFile(directory.resolve(journal)))) {
+            return new JdbcTokenStore(database.dataSource()).list().getFirst().state(Instant.now());
         }
     }
 

@@ -177,6 +177,7 @@ final class HooksAndZonesSystemIT {
                 backup,
                 journal,
                 new KeyTransfer(Optional.empty(), journal.keyFile().path(), new SecureRandom()),
+                Optional.empty(),
                 Progress.NONE);
         receiver.hang(false);
         lab.orchestrator().start();

@@ -7,13 +7,19 @@ import io.matriarch.persistence.journal.JournalConfig;
 import io.matriarch.persistence.journal.JournalDatabase;
 import io.matriarch.persistence.journal.JournalException;
 import io.matriarch.persistence.secret.KeyTransfer;
+import io.matriarch.persistence.token.JdbcTokenStore;
+import io.matriarch.persistence.token.StoredToken;
+import io.matriarch.protocol.access.Attribution;
 import io.matriarch.protocol.id.ClusterName;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -23,17 +29,24 @@ import javax.sql.DataSource;
 public final class JournalCopy {
 
     private static final String UNCHANGED = "; nothing was changed";
+    private static final Attribution BY_RESTORE = new Attribution(
+            "journal restore", Optional.empty(), Optional.of("it may have been revoked after the backup"));
 
     private JournalCopy() {}
 
     /**
      * What a journal holds after a restore or a migration.
      *
-     * @param rows by table
+     * @param rows that were copied, by table
      * @param events of each cluster; all of them have been replayed
      * @param key what was done about the key of its secrets
+     * @param revokedTokens the names of the API tokens that were active in the source, and are not in the copy
      */
-    public record Copied(SortedMap<String, Long> rows, SortedMap<ClusterName, Long> events, KeyTransfer.Result key) {}
+    public record Copied(
+            SortedMap<String, Long> rows,
+            SortedMap<ClusterName, Long> events,
+            KeyTransfer.Result key,
+            List<String> revokedTokens) {}
 
     /** Writes the journal as of one moment, while others go on writing to it. Leaves {@code out} open. */
     public static void backup(DataSource journal, OutputStream out, Progress progress) throws IOException {
@@ -58,11 +71,19 @@ public final class JournalCopy {
     /**
      * Loads a backup into an empty journal, completely or not at all, and makes the secrets readable with the target's key file. The file is
      * checked before the database is opened.
+     *
+     * @param revokeTokensAt the present time, or empty to keep the API tokens; a backup cannot know which of them were revoked after it
      */
-    public static Copied restore(BackupFile file, JournalConfig target, KeyTransfer key, Progress progress) {
+    public static Copied restore(
+            BackupFile file,
+            JournalConfig target,
+            KeyTransfer key,
+            Optional<Instant> revokeTokensAt,
+            Progress progress) {
         var census = file.census(progress);
         try {
-            return load(BackupFormat.rows(file.path()), census, Optional.empty(), target, key, progress);
+            return load(
+                    BackupFormat.rows(file.path()), census, Optional.empty(), target, key, revokeTokensAt, progress);
         } catch (IOException failed) {
             throw new JournalException("%s: %s%s".formatted(file.path(), failed.getMessage(), UNCHANGED), failed);
         }
@@ -87,6 +108,7 @@ public final class JournalCopy {
                     Optional.of(new JdbcEventLog(OpenTransaction.of(connection))),
                     target,
                     key,
+                    Optional.empty(),
                     progress);
         } catch (IOException | SQLException failed) {
             throw new JournalException(
@@ -112,6 +134,7 @@ public final class JournalCopy {
             Optional<EventLog> original,
             JournalConfig target,
             KeyTransfer key,
+            Optional<Instant> revokeTokensAt,
             Progress progress)
             throws IOException {
         var created = h2File(target).filter(Files::notExists);
@@ -129,9 +152,11 @@ public final class JournalCopy {
                 }
                 compare(tables, expected, progress);
                 var events = replay(new JdbcEventLog(OpenTransaction.of(connection)), original, progress);
+                var revoked =
+                        revokeTokensAt.map(now -> revokeTokens(connection, now)).orElse(List.of());
                 var transferred = key.run(connection);
                 connection.commit();
-                return new Copied(expected.rowsByTable(), events, transferred);
+                return new Copied(expected.rowsByTable(), events, transferred, revoked);
             } catch (JournalException | UnreadableEventException | IllegalArgumentException refused) {
                 throw new JournalException(
                         "%s: %s%s".formatted(target.url(), refused.getMessage(), UNCHANGED), refused);
@@ -142,6 +167,16 @@ public final class JournalCopy {
             throw new JournalException(
                     "cannot copy the journal to %s: %s".formatted(target.url(), failed.getMessage()), failed);
         }
+    }
+
+    private static List<String> revokeTokens(Connection connection, Instant now) {
+        var tokens = new JdbcTokenStore(OpenTransaction.of(connection));
+        var active = tokens.list().stream()
+                .filter(token -> token.state(now) == StoredToken.State.ACTIVE)
+                .map(StoredToken::name)
+                .toList();
+        active.forEach(name -> tokens.revoke(name, now, BY_RESTORE));
+        return active;
     }
 
     /** Sequences are advanced before any row is inserted, because H2 commits when it does that. */

@@ -24,8 +24,10 @@ import io.matriarch.protocol.access.Caller;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterResumed;
 import io.matriarch.protocol.id.ClusterName;
 import io.matriarch.protocol.postgres.Secret;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -95,7 +97,7 @@ class JournalCopyIT {
         var file = new BackupFile(directory.resolve("shared.bak"));
         file.create(out -> JournalCopy.backup(shared, out, Progress.NONE), false, Progress.NONE);
         var single = empty("h2");
-        assertThat(JournalCopy.restore(file, single, keyOf(single), Progress.NONE))
+        assertThat(JournalCopy.restore(file, single, keyOf(single), Optional.empty(), Progress.NONE))
                 .isEqualTo(migrated);
 
         for (var copy : List.of(shared, single)) {
@@ -109,12 +111,31 @@ class JournalCopyIT {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"h2", "postgresql"})
+    void aRestoreRevokesTheActiveTokensAndTheAuditLogSaysSo(String kind) throws Exception {
+        var journal = empty(kind);
+        var beforeItExpires = Instant.EPOCH.minusSeconds(1);
+
+        var copied = JournalCopy.restore(backup, journal, keyOf(journal), Optional.of(beforeItExpires), Progress.NONE);
+
+        assertThat(copied.revokedTokens()).containsExactly(Caller.CONFIGURED.name());
+        try (var database = JournalDatabase.open(journal)) {
+            assertThat(new JdbcTokenStore(database.dataSource()).list())
+                    .extracting(StoredToken::revoked)
+                    .containsExactly(Optional.of(beforeItExpires));
+            var audit = new ByteArrayOutputStream();
+            new JdbcAuditLog(database.dataSource()).export(true).writeTo(audit);
+            assertThat(audit.toString(StandardCharsets.UTF_8)).contains("token-revoked", "journal restore");
+        }
+    }
+
     /** Rows are added to the last table while the first one is read. */
     @ParameterizedTest
     @ValueSource(strings = {"h2", "postgresql"})
     void aBackupIsOfOneMomentAndBlocksNoWriter(String kind) throws Exception {
         var journal = empty(kind);
-        var before = JournalCopy.restore(backup, journal, keyOf(journal), Progress.NONE)
+        var before = JournalCopy.restore(backup, journal, keyOf(journal), Optional.empty(), Progress.NONE)
                 .rows();
         try (var database = JournalDatabase.open(journal)) {
             var written = new AtomicLong();
@@ -144,7 +165,7 @@ class JournalCopyIT {
             secrets(database).put(CLUSTER, "postgres", new Secret("mine"));
         }
 
-        assertThatThrownBy(() -> JournalCopy.restore(backup, journal, keyOf(journal), Progress.NONE))
+        assertThatThrownBy(() -> JournalCopy.restore(backup, journal, keyOf(journal), Optional.empty(), Progress.NONE))
                 .hasMessageContainingAll(journal.url(), "not empty", "matriarch_secret", "nothing was changed");
 
         try (var database = JournalDatabase.open(journal)) {
@@ -157,7 +178,7 @@ class JournalCopyIT {
     @ValueSource(strings = {"h2", "postgresql"})
     void aCopyThatDoesNotReplayIsRolledBack(String kind) throws Exception {
         var source = empty("h2");
-        JournalCopy.restore(backup, source, keyOf(source), Progress.NONE);
+        JournalCopy.restore(backup, source, keyOf(source), Optional.empty(), Progress.NONE);
         try (var database = JournalDatabase.open(source)) {
             execute(
                     database,
@@ -171,7 +192,7 @@ class JournalCopyIT {
         assertThatThrownBy(() -> JournalCopy.migrate(source, target, keyOf(target), Progress.NONE))
                 .hasMessageContainingAll("unknown.v1", "nothing was changed");
 
-        assertThat(JournalCopy.restore(backup, target, keyOf(target), Progress.NONE)
+        assertThat(JournalCopy.restore(backup, target, keyOf(target), Optional.empty(), Progress.NONE)
                         .events())
                 .containsKey(CLUSTER);
     }
@@ -188,7 +209,8 @@ class JournalCopyIT {
                         .rows())
                 .containsEntry("matriarch_later", 1L)
                 .doesNotContainKey("of_others");
-        assertThatThrownBy(() -> JournalCopy.restore(file, empty("h2"), keyOf(empty("h2")), Progress.NONE))
+        assertThatThrownBy(() ->
+                        JournalCopy.restore(file, empty("h2"), keyOf(empty("h2")), Optional.empty(), Progress.NONE))
                 .hasMessageContaining("table matriarch_later");
     }
 
@@ -202,7 +224,8 @@ class JournalCopyIT {
             flipped[at] ^= 1;
             for (var content : List.of(flipped, Arrays.copyOf(bytes, at))) {
                 Files.write(damaged.path(), content);
-                assertThatThrownBy(() -> JournalCopy.restore(damaged, target, keyOf(target), Progress.NONE))
+                assertThatThrownBy(() ->
+                                JournalCopy.restore(damaged, target, keyOf(target), Optional.empty(), Progress.NONE))
                         .isInstanceOf(JournalException.class)
                         .hasMessageStartingWith(damaged.path() + ": ");
             }

@@ -182,10 +182,10 @@ class SecretEncryptionIT {
         var transfer = new KeyTransfer(Optional.empty(), file, random);
 
         EncryptionKey.generate(random).writeTo(file);
-        assertThatThrownBy(() -> JournalCopy.restore(backup, target, transfer, Progress.NONE))
+        assertThatThrownBy(() -> JournalCopy.restore(backup, target, transfer, Optional.empty(), Progress.NONE))
                 .hasMessageContainingAll(file + " holds key", "--key-file", "nothing was changed");
         Files.delete(file);
-        assertThat(outcome(JournalCopy.restore(backup, target, transfer, Progress.NONE)))
+        assertThat(outcome(JournalCopy.restore(backup, target, transfer, Optional.empty(), Progress.NONE)))
                 .isEqualTo(Outcome.KEY_MISSING);
         Files.copy(source.keyFile().path(), file);
         assertReadable(target);

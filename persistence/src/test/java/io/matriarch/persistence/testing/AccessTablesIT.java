@@ -209,7 +209,7 @@ class AccessTablesIT {
         var target = empty(Kind.H2);
         var file = new BackupFile(directory.resolve(files + ".bak"));
         file.create(backup, false, Progress.NONE);
-        JournalCopy.restore(file, target, keyOf(target), Progress.NONE);
+        JournalCopy.restore(file, target, keyOf(target), Optional.empty(), Progress.NONE);
         return target;
     }
 

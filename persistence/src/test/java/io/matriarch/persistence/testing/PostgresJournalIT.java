@@ -138,6 +138,7 @@ class PostgresJournalIT extends JournalContract {
                 new BackupFile(directory.resolve("backup")),
                 target,
                 new KeyTransfer(Optional.empty(), target.keyFile().path(), new SecureRandom()),
+                Optional.empty(),
                 Progress.NONE);
 
         assertThat(copied.events()).containsEntry(CLUSTER, 3L);

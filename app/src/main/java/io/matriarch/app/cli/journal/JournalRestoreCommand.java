@@ -1,12 +1,15 @@
 package io.matriarch.app.cli.journal;
 
 import io.matriarch.app.cli.shell.Shell;
+import io.matriarch.app.runtime.WallClock;
 import io.matriarch.etcd.runtime.SecureRandoms;
 import io.matriarch.persistence.backup.BackupFile;
 import io.matriarch.persistence.backup.JournalCopy;
 import io.matriarch.persistence.backup.Progress;
 import io.matriarch.persistence.secret.KeyTransfer;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -23,7 +26,8 @@ import picocli.CommandLine.Parameters;
             "",
             "A damaged file or a journal that has data is refused, and nothing is changed.",
             "Secrets are re-encrypted with the target's key; a target without a key file gets the source's key.",
-            "JSON output is {journal, rows, clusters, keyId, keyFile, keyMissing}; clusters is the number of events by cluster."
+            "Named API tokens are revoked, because the backup cannot know which of them were revoked after it.",
+            "JSON output is {journal, rows, clusters, keyId, keyFile, keyMissing, revokedTokens}; clusters is the number of events by cluster."
         })
 final class JournalRestoreCommand extends JournalSubcommand {
 
@@ -45,6 +49,11 @@ final class JournalRestoreCommand extends JournalSubcommand {
             description = "Key file of the backed-up journal, if the target does not have that key.")
     private @Nullable Path keyFile;
 
+    @Option(
+            names = "--keep-tokens",
+            description = "Keep the named API tokens valid, also those that were revoked after the backup.")
+    private boolean keepTokens;
+
     JournalRestoreCommand(Shell shell) {
         super(shell);
     }
@@ -53,10 +62,13 @@ final class JournalRestoreCommand extends JournalSubcommand {
     Result run(Progress progress) {
         var target = journalOf(config);
         var key = new KeyTransfer(existingKeyFile(keyFile), target.keyFile().path(), SecureRandoms.system());
+        var revokeTokensAt = keepTokens
+                ? Optional.<Instant>empty()
+                : Optional.of(WallClock.system().instant());
         return copied(
                 "restored " + file,
                 target,
-                JournalCopy.restore(new BackupFile(file), target, key, progress),
+                JournalCopy.restore(new BackupFile(file), target, key, revokeTokensAt, progress),
                 "next: start the orchestrator, then apply the current inventory");
     }
 }

@@ -18,6 +18,7 @@ import io.matriarch.persistence.secret.EncryptionKey;
 import io.matriarch.persistence.secret.KeyTransfer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -124,14 +125,15 @@ abstract class JournalSubcommand implements Callable<Integer> {
                 .ifPresent(id -> json.put("keyId", id)
                         .put("keyFile", keyFile.toString())
                         .put("keyMissing", key.outcome() == KeyTransfer.Outcome.KEY_MISSING));
-        return new Result(
-                List.of(
-                        "%s to %s".formatted(what, target.url()),
-                        sentence(copied.rows()),
-                        verified,
-                        sentence(key, keyFile),
-                        next),
-                json);
+        var lines = new ArrayList<>(List.of(
+                "%s to %s".formatted(what, target.url()), sentence(copied.rows()), verified, sentence(key, keyFile)));
+        copied.revokedTokens().forEach(json.putArray("revokedTokens")::add);
+        if (!copied.revokedTokens().isEmpty()) {
+            lines.add("revoked tokens: %s; make new ones with matriarch token create"
+                    .formatted(String.join(", ", copied.revokedTokens())));
+        }
+        lines.add(next);
+        return new Result(lines, json);
     }
 
     private static String sentence(KeyTransfer.Result key, Path file) {
