@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.matriarch.app.system.ServiceClients.Failure;
+import io.matriarch.orchestrator.event.EventSentences;
+import io.matriarch.orchestrator.wire.EventBody;
 import io.matriarch.protocol.spec.ClusterSettings;
 import io.matriarch.simulator.installation.RealTime;
 import io.matriarch.simulator.lab.Lab;
@@ -479,10 +481,18 @@ final class ServicesIT {
         var deadline = System.nanoTime() + LIMIT.toNanos();
         while (!holds(condition)) {
             assertThat(deadline - System.nanoTime())
-                    .as("did not come true within " + LIMIT)
+                    .withFailMessage(() -> "timed out after %s; the logs are in %s; the events:%n%s"
+                            .formatted(LIMIT, lab.keepLogs(), events()))
                     .isPositive();
             time.sleep(POLL);
         }
+    }
+
+    private String events() {
+        return lab.api().events(1).events().stream()
+                .flatMap(body -> EventBody.read(body).stream())
+                .map(event -> event.at() + " " + EventSentences.sentence(event))
+                .collect(Collectors.joining("\n"));
     }
 
     private static boolean holds(Callable<Boolean> condition) {
