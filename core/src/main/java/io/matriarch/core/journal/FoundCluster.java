@@ -174,17 +174,8 @@ public record FoundCluster(ClusterState state, Observations observed, Instant no
     /** @param isForced whether an operator has consented to go on without members that may have later data */
     ClusterAdopted adopted(Claim leader, SystemIdentifier system, Timeline timeline, boolean isForced) {
         var newer = JournalGap.newerConfiguration(state, observed);
-        var last = lastLeaders()
-                .filter(known -> known.givenUp().system().equals(system)
-                        && !leader.epoch().isBefore(known.epoch()))
-                .filter(known -> state.leader()
-                        .filter(own -> known.epoch().isBefore(own.epoch()))
-                        .isEmpty())
-                .max(Comparator.comparing(LastLeader::epoch)
-                        .thenComparingInt(known -> known.givenUp().ranges().size()));
-        var upstream = isPromoted(leader.instance(), last.stream())
-                ? Optional.<UpstreamSpec>empty()
-                : state.settings().databaseSettings().upstream().or(state::upstream);
+        var last = lastLeaderUpTo(leader, system);
+        var upstream = isPromoted(leader.instance(), last.stream()) ? Optional.<UpstreamSpec>empty() : knownUpstream();
         var evidence = evidence();
         if (isForced) {
             evidence.add(new Evidence.OrderedByOperator(true, now));
@@ -217,6 +208,28 @@ public record FoundCluster(ClusterState state, Observations observed, Instant no
                 evidence,
                 history(last.map(LastLeader::givenUp).stream()),
                 now);
+    }
+
+    private Optional<LastLeader> lastLeaderUpTo(Claim leader, SystemIdentifier system) {
+        return lastLeaders()
+                .filter(known -> known.givenUp().system().equals(system)
+                        && !leader.epoch().isBefore(known.epoch()))
+                .filter(known -> state.leader()
+                        .filter(own -> known.epoch().isBefore(own.epoch()))
+                        .isEmpty())
+                .max(Comparator.comparing(LastLeader::epoch)
+                        .thenComparingInt(known -> known.givenUp().ranges().size()));
+    }
+
+    private Optional<UpstreamSpec> knownUpstream() {
+        return state.settings().databaseSettings().upstream().or(state::upstream);
+    }
+
+    /** Whether an adoption would promote a standby cluster only because neither the inventory nor the journal names its upstream. */
+    boolean lacksUpstream(Claim leader, SystemIdentifier system) {
+        return knownUpstream().isEmpty()
+                && ledAsStandby(leader)
+                && !isPromoted(leader.instance(), lastLeaderUpTo(leader, system).stream());
     }
 
     /** A removal may have stopped it in a later epoch than its own. */

@@ -171,7 +171,7 @@ public final class JournalRecovery {
         }
         if (!EarlierData.concerns(state) && !earlier.mayHaveUnseenLeader()) {
             return found.leader()
-                    .map(leader -> adopt(leader, false))
+                    .map(leader -> adopt(leader, false, consent.isPresent()))
                     .orElseGet(() -> new Step.Wait(
                             "neither etcd nor an agent names an instance of this cluster as the last primary"));
         }
@@ -188,7 +188,7 @@ public final class JournalRecovery {
         if (!leader.equals(found.leader()) && !hasWaitedForReports()) {
             return new Step.Wait("comparing the members' WAL");
         }
-        return leader.map(claim -> adopt(claim, false))
+        return leader.map(claim -> adopt(claim, false, false))
                 .orElseGet(() -> new Step.Wait(
                         "no member is known to have the latest history. `matriarch failover %s --force --candidate INSTANCE` goes on with the data of that one, and without any commit that it lacks"
                                 .formatted(state.name())));
@@ -196,7 +196,7 @@ public final class JournalRecovery {
 
     private Step adoptByForce(ClusterCommand.Failover consent) {
         return earlier.forced(consent)
-                .map(leader -> adopt(leader, true))
+                .map(leader -> adopt(leader, true, true))
                 .orElseGet(() ->
                         new Step.Wait("name a reachable instance that has data and may be promoted with --candidate"));
     }
@@ -245,7 +245,7 @@ public final class JournalRecovery {
                                 .formatted(state.name()));
     }
 
-    private Step adopt(FoundCluster.Claim leader, boolean isForced) {
+    private Step adopt(FoundCluster.Claim leader, boolean isForced, boolean mayPromote) {
         var holder = JournalGap.lastHolder(observed)
                 .filter(name -> found.member(name).isEmpty());
         if (holder.isPresent() && observed.key() instanceof LeaderKey.Held) {
@@ -255,6 +255,11 @@ public final class JournalRecovery {
         if (systems.size() > 1) {
             return new Step.Wait("the instances have different system identifiers, and the last primary %s reports none"
                     .formatted(leader.instance()));
+        }
+        if (!mayPromote && found.lacksUpstream(leader, systems.getFirst())) {
+            return new Step.Wait(
+                    "it is a standby cluster; declare its pg_upstream and apply again. If the upstream stays down, `matriarch failover %s --force` promotes it"
+                            .formatted(state.name()));
         }
         return found.timeline(leader.instance(), systems.getFirst())
                 .map(timeline -> persist(found.adopted(leader, systems.getFirst(), timeline, isForced)))

@@ -102,15 +102,58 @@ final class JournalRecoveryTest {
     }
 
     @Test
-    void aStandbyLeaderThatIsAdoptedWithoutAnUpstreamIsPromotedInANewEpoch() {
-        var last = new LastLeader(
-                instance(2), FOURTH, false, Optional.empty(), DiscardableWal.nothing(SYSTEM), Optional.empty());
-        apply(Scene.declaration());
-        etcd(held(2, FOURTH));
-        IntStream.rangeClosed(1, 3).forEach(seq -> stopped(seq, 4, "0/5000000", Optional.of(last)));
+    void aStandbyClusterWhoseInventoryLacksTheUpstreamWaitsForIt() {
+        findAStandbyClusterWithoutItsUpstream();
+
+        assertThat(recorded).noneMatch(ClusterAdopted.class::isInstance);
+        assertThat(note(1)).contains("declare its pg_upstream", "matriarch failover pg-test --force");
+
+        var upstream = new UpstreamSpec(new NodeAddress("10.20.0.1"), 5432);
+        var declared = Scene.declaration();
+        var settings = declared.settings();
+        apply(new ClusterSpec(
+                declared.name(),
+                settings.withInterior(settings.databaseSettings().from(upstream)),
+                declared.instances()));
+
+        assertThat(adoption().upstream()).contains(upstream);
+        assertThat(adoption().epoch()).isEqualTo(FOURTH);
+    }
+
+    @Test
+    void aStandbyClusterWithoutAnUpstreamIsPromotedByForceInANewEpoch() {
+        findAStandbyClusterWithoutItsUpstream();
+
+        accept(new ClusterCommand.Failover(Optional.empty(), true));
 
         assertThat(adoption().leader()).isEqualTo(instance(2));
-        assertThat(adoption().epoch()).isEqualTo(FOURTH.next());
+        assertThat(adoption().upstream()).isEmpty();
+        assertThat(adoption().epoch()).isGreaterThan(FOURTH);
+    }
+
+    @Test
+    void anOldJournalDoesNotPromoteAClusterThatHasBecomeAStandbySince() {
+        oldJournal();
+        findStandbys();
+
+        assertThat(recorded).noneMatch(ClusterAdopted.class::isInstance);
+
+        accept(new ClusterCommand.Failover(Optional.empty(), true));
+
+        assertThat(adoption().epoch()).isGreaterThan(FOURTH);
+    }
+
+    private void findAStandbyClusterWithoutItsUpstream() {
+        apply(Scene.declaration());
+        findStandbys();
+    }
+
+    private void findStandbys() {
+        var last = new LastLeader(
+                instance(2), FOURTH, false, Optional.empty(), DiscardableWal.nothing(SYSTEM), Optional.empty());
+        etcd(held(2, FOURTH));
+        IntStream.rangeClosed(1, 3).forEach(seq -> stopped(seq, 4, "0/5000000", Optional.of(last)));
+        after(Duration.ofHours(1));
     }
 
     @Test
