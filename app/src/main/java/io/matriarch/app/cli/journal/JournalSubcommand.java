@@ -129,8 +129,9 @@ abstract class JournalSubcommand implements Callable<Integer> {
                 "%s to %s".formatted(what, target.url()), sentence(copied.rows()), verified, sentence(key, keyFile)));
         copied.revokedTokens().forEach(json.putArray("revokedTokens")::add);
         if (!copied.revokedTokens().isEmpty()) {
-            lines.add("revoked tokens: %s; make new ones with matriarch token create"
-                    .formatted(String.join(", ", copied.revokedTokens())));
+            lines.add(
+                    "revoked tokens: %s; create them again with the server's own token (docs/control-plane.md#restore-the-journal)"
+                            .formatted(String.join(", ", copied.revokedTokens())));
         }
         lines.add(next);
         return new Result(lines, json);
