@@ -33,8 +33,12 @@ class Clients:
     def start_pgbench(self, host: str) -> None:
         options = [f"--port={self._port}", "--no-vacuum", "--client=4", f"--rate={self._rate}", "--time=100000"]
         # pgbench exits when its sessions end, so it is started again.
-        again = self._hosts.on("ctl", "sh", "-c", 'while :; do "$@"; sleep 0.2; done', "sh")
-        self._processes.append(self._start([*again, *self._hosts.client("pgbench", host, *options)]))
+        again = ["sh", "-c", 'while :; do "$@"; sleep 0.2; done', "sh"]
+        pgbench = [str(self._hosts.pg_bin / "pgbench"), "-h", self._hosts.address(host), *options]
+        self._processes.append(self._start(self._hosts.on("ctl", *again, *pgbench)))
+        has_committed = "select max(mtime) > localtimestamp - interval '1 s' from pgbench_history"
+        if not wait_until(lambda: self._hosts.psql(host, has_committed) == ["t"], TIMEOUT_S, 0.5):
+            raise LabError(f"pgbench did not commit within {TIMEOUT_S} s; see clients.log")
 
     def await_steady(self) -> None:
         def is_steady() -> bool:

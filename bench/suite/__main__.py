@@ -17,7 +17,7 @@ from suite.page import filled, part, table_in
 BENCHMARKS = {
     "failover": "failover --load"
     " --only matriarch-default,patroni,patroni-fast,patroni-sync,matriarch-quorum,matriarch-async"
-    " --faults switchover,postmaster,host --scale 10 --rate 150 --warm-up 20 --steady 30 --rounds 1 --out",
+    " --faults switchover,postmaster,host --scale 10 --rate 150 --warm-up 20 --steady 50 --out",
     "harm": "harm --out",
     "cold": "cold --clusters 3 --out",
     "operations": "maintenance --only matriarch-default,patroni,patroni-fast --scale 20 --rate 50",
