@@ -90,6 +90,7 @@ public enum Absence {
         var id = member.id();
         var node = context.observed().node(id);
         if (!(node.contact() instanceof Contact.Detached gone)
+                || (node.report().isEmpty() && node.isBeingInstalled())
                 || (gone.hostAnswers() && !context.isUnreachableFor(id, FOR_AGENT))) {
             return false;
         }

@@ -131,7 +131,13 @@ public record NodeView(
         return contact instanceof Contact.Detached(var _, var hostAnswers, var why)
                 && !hostAnswers
                 && !why.equals(UNTRIED)
-                && step.orElse(why).equals(why);
+                && !isBeingInstalled();
+    }
+
+    /** Whether a login to its host has succeeded since the last failure, and has begun to install or start its agent. */
+    public boolean isBeingInstalled() {
+        return contact instanceof Contact.Detached gone
+                && !step.orElse(gone.why()).equals(gone.why());
     }
 
     public boolean isAttached() {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.core.decision.Absence;
 import io.matriarch.core.testing.Scene;
 import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.event.FailoverEvents.LeaderSuspected;
 import io.matriarch.protocol.event.HostEvents.HostWorkChanged;
 import io.matriarch.protocol.event.InstanceEvents.InstanceAdded;
 import io.matriarch.protocol.event.LifecycleEvents.ClusterRemovalStarted;
@@ -15,6 +16,7 @@ import io.matriarch.protocol.handover.HandoverStep;
 import io.matriarch.protocol.host.HostJob;
 import io.matriarch.protocol.host.HostOrder;
 import io.matriarch.protocol.host.HostWork;
+import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.report.ParameterReport;
@@ -75,6 +77,20 @@ final class AbsencesTest {
         assertThat(absences(aCluster().anotherOrchestratorStarts().after(Duration.ofMinutes(5)))
                         .members())
                 .isEmpty();
+    }
+
+    @Test
+    void aSuspectedPrimaryIsNotLostWhileItsFirstAgentIsBeingInstalled() {
+        var scene = aCluster().anotherOrchestratorStarts();
+        scene.happened(new LeaderSuspected(new Epoch(1), instance(1), scene.now(), List.of(), scene.now()))
+                .after(Duration.ofMinutes(5));
+        assertThat(absences(scene).members()).containsOnlyKeys(instance(1));
+
+        scene.seen(1, node -> node.withActivity("uploading the agent"));
+        assertThat(absences(scene).members()).isEmpty();
+
+        scene.seen(1, node -> node.failedAgain("the connection was closed"));
+        assertThat(absences(scene).members()).containsOnlyKeys(instance(1));
     }
 
     @Test
