@@ -226,10 +226,11 @@ public record FoundCluster(ClusterState state, Observations observed, Instant no
     }
 
     /** Whether an adoption would promote a standby cluster only because neither the inventory nor the journal names its upstream. */
-    boolean lacksUpstream(Claim leader, SystemIdentifier system) {
+    boolean lacksUpstream(Claim leader) {
         return knownUpstream().isEmpty()
                 && ledAsStandby(leader)
-                && !isPromoted(leader.instance(), lastLeaderUpTo(leader, system).stream());
+                && systems(leader.instance()).stream()
+                        .noneMatch(system -> isPromoted(leader.instance(), lastLeaderUpTo(leader, system).stream()));
     }
 
     /** A removal may have stopped it in a later epoch than its own. */

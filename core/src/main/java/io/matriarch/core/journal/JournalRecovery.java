@@ -169,9 +169,15 @@ public final class JournalRecovery {
         if (found.reports().allMatch(report -> report.postgres().system().isEmpty())) {
             return withoutData(consent.isPresent() ? List.of() : silent);
         }
+        // Before the other waits that failover --force ends, because here that also promotes.
+        if (consent.isEmpty() && found.leader().filter(found::lacksUpstream).isPresent()) {
+            return new Step.Wait(
+                    "it is a standby cluster; declare its pg_upstream and apply again. If the upstream stays down, `matriarch failover %s --force` promotes it"
+                            .formatted(state.name()));
+        }
         if (!EarlierData.concerns(state) && !earlier.mayHaveUnseenLeader()) {
             return found.leader()
-                    .map(leader -> adopt(leader, false, consent.isPresent()))
+                    .map(leader -> adopt(leader, false))
                     .orElseGet(() -> new Step.Wait(
                             "neither etcd nor an agent names an instance of this cluster as the last primary"));
         }
@@ -188,7 +194,7 @@ public final class JournalRecovery {
         if (!leader.equals(found.leader()) && !hasWaitedForReports()) {
             return new Step.Wait("comparing the members' WAL");
         }
-        return leader.map(claim -> adopt(claim, false, false))
+        return leader.map(claim -> adopt(claim, false))
                 .orElseGet(() -> new Step.Wait(
                         "no member is known to have the latest history. `matriarch failover %s --force --candidate INSTANCE` goes on with the data of that one, and without any commit that it lacks"
                                 .formatted(state.name())));
@@ -196,7 +202,7 @@ public final class JournalRecovery {
 
     private Step adoptByForce(ClusterCommand.Failover consent) {
         return earlier.forced(consent)
-                .map(leader -> adopt(leader, true, true))
+                .map(leader -> adopt(leader, true))
                 .orElseGet(() ->
                         new Step.Wait("name a reachable instance that has data and may be promoted with --candidate"));
     }
@@ -245,7 +251,7 @@ public final class JournalRecovery {
                                 .formatted(state.name()));
     }
 
-    private Step adopt(FoundCluster.Claim leader, boolean isForced, boolean mayPromote) {
+    private Step adopt(FoundCluster.Claim leader, boolean isForced) {
         var holder = JournalGap.lastHolder(observed)
                 .filter(name -> found.member(name).isEmpty());
         if (holder.isPresent() && observed.key() instanceof LeaderKey.Held) {
@@ -255,11 +261,6 @@ public final class JournalRecovery {
         if (systems.size() > 1) {
             return new Step.Wait("the instances have different system identifiers, and the last primary %s reports none"
                     .formatted(leader.instance()));
-        }
-        if (!mayPromote && found.lacksUpstream(leader, systems.getFirst())) {
-            return new Step.Wait(
-                    "it is a standby cluster; declare its pg_upstream and apply again. If the upstream stays down, `matriarch failover %s --force` promotes it"
-                            .formatted(state.name()));
         }
         return found.timeline(leader.instance(), systems.getFirst())
                 .map(timeline -> persist(found.adopted(leader, systems.getFirst(), timeline, isForced)))

@@ -143,6 +143,19 @@ final class JournalRecoveryTest {
         assertThat(adoption().epoch()).isGreaterThan(FOURTH);
     }
 
+    @Test
+    void theWaitForALostStandbyLeaderSaysThatForcePromotes() {
+        var last = new LastLeader(
+                instance(2), FOURTH, false, Optional.empty(), DiscardableWal.nothing(SYSTEM), Optional.empty());
+        apply(Scene.declaration());
+        etcd(released(2));
+        stopped(1, 4, "0/5000000", Optional.of(last));
+        stopped(3, 4, "0/5000000", Optional.of(last));
+        after(Duration.ofHours(1));
+
+        assertThat(note(1)).contains("it is a standby cluster", "--force` promotes it");
+    }
+
     private void findAStandbyClusterWithoutItsUpstream() {
         apply(Scene.declaration());
         findStandbys();
