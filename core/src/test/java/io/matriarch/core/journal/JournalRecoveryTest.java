@@ -153,7 +153,8 @@ final class JournalRecoveryTest {
         stopped(3, 4, "0/5000000", Optional.of(last));
         after(Duration.ofHours(1));
 
-        assertThat(note(1)).contains("it is a standby cluster", "--force` promotes it");
+        assertThat(JournalRecovery.obstacle(state, observed, now).orElseThrow())
+                .contains("it is a standby cluster", "--force` promotes it");
     }
 
     private void findAStandbyClusterWithoutItsUpstream() {
