@@ -128,7 +128,7 @@ final class JournalRecoveryTest {
 
         assertThat(adoption().leader()).isEqualTo(instance(2));
         assertThat(adoption().upstream()).isEmpty();
-        assertThat(adoption().epoch()).isGreaterThan(FOURTH);
+        assertThat(adoption().epoch()).isEqualTo(new Epoch(104));
     }
 
     @Test
@@ -140,7 +140,7 @@ final class JournalRecoveryTest {
 
         accept(new ClusterCommand.Failover(Optional.empty(), true));
 
-        assertThat(adoption().epoch()).isGreaterThan(FOURTH);
+        assertThat(adoption().epoch()).isEqualTo(FOURTH.next());
     }
 
     @Test
