@@ -134,7 +134,7 @@ public record NodeView(
                 && !isBeingInstalled();
     }
 
-    /** Whether a login to its host has succeeded since the last failure, and has begun to install or start its agent. */
+    /** Whether a login has begun to install or start its agent. A lost host ends that only at the next failed login. */
     public boolean isBeingInstalled() {
         return contact instanceof Contact.Detached gone
                 && !step.orElse(gone.why()).equals(gone.why());
