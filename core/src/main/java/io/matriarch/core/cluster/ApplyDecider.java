@@ -4,6 +4,7 @@ import io.matriarch.core.catalog.CatalogDecisions;
 import io.matriarch.core.decision.Decision;
 import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.etcd.EtcdMoveOperation;
+import io.matriarch.core.journal.FoundCluster;
 import io.matriarch.core.journal.JournalGap;
 import io.matriarch.core.leadership.Promotion;
 import io.matriarch.core.observation.Observations;
@@ -66,7 +67,8 @@ public record ApplyDecider(ClusterState state, Observations observed, Instant no
         }
         if (settings.databaseSettings().upstream().isPresent()
                 && !state.isStandby()
-                && (state.leader().isPresent() || state.change().isPresent())) {
+                && (state.leader().isPresent() || state.change().isPresent())
+                && !new FoundCluster(state, observed, now).isStandbyCluster()) {
             contradictions.add(
                     "%1$s has data of its own, so it cannot become a standby cluster of %2$s; take pg_upstream out of the inventory. To replace its data by a copy of %2$s, and lose every row that only %1$s has, run `matriarch remove %1$s --delete-data` first"
                             .formatted(

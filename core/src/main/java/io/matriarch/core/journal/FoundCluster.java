@@ -225,12 +225,19 @@ public record FoundCluster(ClusterState state, Observations observed, Instant no
         return state.settings().databaseSettings().upstream().or(state::upstream);
     }
 
+    /** Whether the journal is behind, and its hosts show a standby cluster, whatever it and the inventory say. */
+    public boolean isStandbyCluster() {
+        return JournalGap.exists(state, observed)
+                && leader().filter(this::ledAsStandby)
+                        .filter(leader -> systems(leader.instance()).stream()
+                                .noneMatch(system ->
+                                        isPromoted(leader.instance(), lastLeaderUpTo(leader, system).stream())))
+                        .isPresent();
+    }
+
     /** Whether an adoption would promote a standby cluster only because neither the inventory nor the journal names its upstream. */
-    boolean lacksUpstream(Claim leader) {
-        return knownUpstream().isEmpty()
-                && ledAsStandby(leader)
-                && systems(leader.instance()).stream()
-                        .noneMatch(system -> isPromoted(leader.instance(), lastLeaderUpTo(leader, system).stream()));
+    public boolean lacksUpstream() {
+        return knownUpstream().isEmpty() && isStandbyCluster();
     }
 
     /** A removal may have stopped it in a later epoch than its own. */

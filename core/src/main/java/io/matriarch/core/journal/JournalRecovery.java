@@ -170,14 +170,18 @@ public final class JournalRecovery {
             return withoutData(consent.isPresent() ? List.of() : silent);
         }
         // Before the other waits that failover --force ends, because here that also promotes.
-        if (consent.isEmpty() && found.leader().filter(found::lacksUpstream).isPresent()) {
+        if (consent.isEmpty() && found.lacksUpstream()) {
             return new Step.Wait(
                     "it is a standby cluster; declare its pg_upstream and apply again. If the upstream stays down, `matriarch failover %s --force` promotes it"
                             .formatted(state.name()));
         }
         if (!EarlierData.concerns(state) && !earlier.mayHaveUnseenLeader()) {
+            var candidate = consent.flatMap(ClusterCommand.Failover::candidate);
             return found.leader()
-                    .map(leader -> adopt(leader, false))
+                    .map(leader -> candidate.stream().allMatch(leader.instance()::equals)
+                            ? adopt(leader, false)
+                            : new Step.Wait("%s was the last leader, and is adopted first; leave out --candidate"
+                                    .formatted(leader.instance())))
                     .orElseGet(() -> new Step.Wait(
                             "neither etcd nor an agent names an instance of this cluster as the last primary"));
         }

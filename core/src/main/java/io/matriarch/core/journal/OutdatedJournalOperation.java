@@ -90,14 +90,20 @@ public record OutdatedJournalOperation(DecisionContext context, String obstacle)
         return List.of(new Exit(
                 new ClusterCommand.Failover(Optional.empty(), true),
                 "matriarch failover %s --force".formatted(context.state().name()),
-                UNREACHABLE_COMMITS));
+                cost()));
+    }
+
+    private String cost() {
+        return new FoundCluster(context.state(), context.observed(), context.now()).lacksUpstream()
+                ? "its upstream, because it promotes this standby cluster; also " + UNREACHABLE_COMMITS
+                : UNREACHABLE_COMMITS;
     }
 
     @Override
     public Optional<Ending> answer(ClusterCommand command) {
         if (command instanceof ClusterCommand.Failover consent && consent.force()) {
             return JournalRecovery.force(context, consent) instanceof Decision.Accepted(var operation, var events)
-                    ? Optional.of(new Ending(operation, events, UNREACHABLE_COMMITS))
+                    ? Optional.of(new Ending(operation, events, cost()))
                     : Optional.empty();
         }
         return command instanceof ClusterCommand.RemoveCluster(var deleteData) && !deleteData

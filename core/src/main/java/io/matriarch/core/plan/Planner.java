@@ -6,6 +6,7 @@ import io.matriarch.core.decision.Decision;
 import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.decision.Harm;
 import io.matriarch.core.decision.Plan;
+import io.matriarch.core.journal.FoundCluster;
 import io.matriarch.core.logical.ImportOperation;
 import io.matriarch.core.replication.CommitWarning;
 import io.matriarch.core.rollout.MaintenanceDecider;
@@ -196,6 +197,10 @@ public final class Planner {
                 || state.leader().isEmpty()) {
             plan.step("go on without the members that have not reported");
             plan.loseCommits("unreported", "any commit that only another member has");
+            if (new FoundCluster(state, plan.before.observed(), plan.before.now()).lacksUpstream()) {
+                plan.step("promote this standby cluster; if its upstream still runs, both accept writes");
+                plan.loseCommits("upstream", "any commit of the upstream that has not arrived");
+            }
         }
     }
 

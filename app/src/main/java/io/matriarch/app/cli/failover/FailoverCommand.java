@@ -41,7 +41,7 @@ public final class FailoverCommand extends OperationCommand {
     @Option(
             names = "--force",
             description =
-                    "Promote even if replication lag exceeds pg_rpo. The old primary is still fenced first. While apply waits for a member that may have later data, go on without it.")
+                    "Promote even if replication lag exceeds pg_rpo. The old primary is still fenced first. While apply waits for a member that may have later data, go on without it. While apply waits for the pg_upstream of a standby cluster, promote that cluster.")
     private boolean force;
 
     public FailoverCommand(Shell shell) {
