@@ -34,10 +34,10 @@ BENCHMARKS = {
 PAGE = HOME / "docs" / "reference" / "benchmarks.md"
 CHART = HOME / "docs" / "failover.svg"
 QUIET_CORES = 0.15
-SOURCES = (":!docs", ":!*.md", ":!verdicts.tsv")
+PRODUCT = ("*/src/main/*", "pom.xml", "*/pom.xml", "console/*.json", "packaging", "matriarch")
 DESCRIPTION = """\
 Runs the benchmarks whose table in docs/reference/benchmarks.md is not of this commit, one at a time, each once the
-machine is quiet, and writes each table as it is done. Commits that change only the docs keep the tables.
+machine is quiet, and writes each table as it is done. Commits that do not change the product keep the tables.
 Needs root."""
 EXAMPLES = """\
 examples:
@@ -57,10 +57,10 @@ def options() -> argparse.Namespace:
 
 
 def commit() -> str:
-    """The last one that has changed anything but the docs."""
+    """The last one that has changed the product."""
 
     def git(*words: str) -> str:
-        return subprocess.check_output(["git", *words, "--", *SOURCES], cwd=HOME, text=True).strip()
+        return subprocess.check_output(["git", *words, "--", *PRODUCT], cwd=HOME, text=True).strip()
 
     if changed := git("status", "--porcelain"):
         raise LabError(f"all figures come from one commit, and this is not committed: {changed.splitlines()[0]}")
@@ -107,7 +107,7 @@ def main() -> int:
         for name in [name for name in asked.only if origin not in part(PAGE.read_text(), name)[1]]:
             table = measure(name, directory, "{0}, on {cpus} cores ({machine})".format(origin, **machine()))
             if commit() != measured:
-                raise LabError(f"the sources have changed during {name}, so it has no result")
+                raise LabError(f"the product has changed during {name}, so it has no result")
             if name == "failover":
                 shutil.copyfile(directory / "failover.svg", CHART)
             replace(PAGE, filled(PAGE.read_text(), name, table))
