@@ -4,7 +4,6 @@ import io.matriarch.core.catalog.CatalogDecisions;
 import io.matriarch.core.decision.Decision;
 import io.matriarch.core.decision.DecisionContext;
 import io.matriarch.core.etcd.EtcdMoveOperation;
-import io.matriarch.core.journal.FoundCluster;
 import io.matriarch.core.journal.JournalGap;
 import io.matriarch.core.leadership.Promotion;
 import io.matriarch.core.observation.Observations;
@@ -67,13 +66,8 @@ public record ApplyDecider(ClusterState state, Observations observed, Instant no
         }
         if (settings.databaseSettings().upstream().isPresent()
                 && !state.isStandby()
-                && (state.leader().isPresent() || state.change().isPresent())
-                && !new FoundCluster(state, observed, now).isStandbyCluster()) {
-            contradictions.add(
-                    "%1$s has data of its own, so it cannot become a standby cluster of %2$s; take pg_upstream out of the inventory. To replace its data by a copy of %2$s, and lose every row that only %1$s has, run `matriarch remove %1$s --delete-data` first"
-                            .formatted(
-                                    state.name(),
-                                    settings.databaseSettings().upstream().get()));
+                && (state.leader().isPresent() || state.change().isPresent())) {
+            contradictions.add(whyNoUpstream(state));
         }
         if (!contradictions.isEmpty()) {
             return new Decision.Refused(new Refusal.Contradiction(contradictions));
@@ -92,6 +86,15 @@ public record ApplyDecider(ClusterState state, Observations observed, Instant no
                 .filter(_ -> !JournalGap.exists(state, observed));
         promotion.ifPresent(events::add);
         return new Decision.Accepted(promotion.map(PromotionStarted::operation).or(() -> rollout), events);
+    }
+
+    /** The refusal of {@code pg_upstream} for a cluster that the journal knows as writable. */
+    public static String whyNoUpstream(ClusterState state) {
+        return state.isOutdated()
+                ? "the journal is older than %s, and does not know it as a standby cluster. If it is one, use a newer or an empty journal; otherwise take pg_upstream out"
+                        .formatted(state.name())
+                : "%1$s has data of its own, so it cannot become a standby cluster; take pg_upstream out. To replace its data by a copy, and lose every row that only it has, run `matriarch remove %1$s --delete-data` first"
+                        .formatted(state.name());
     }
 
     private ClusterState after(List<ClusterEvent> events) {

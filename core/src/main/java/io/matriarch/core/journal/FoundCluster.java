@@ -225,19 +225,22 @@ public record FoundCluster(ClusterState state, Observations observed, Instant no
         return state.settings().databaseSettings().upstream().or(state::upstream);
     }
 
-    /** Whether the journal is behind, and its hosts show a standby cluster, whatever it and the inventory say. */
-    public boolean isStandbyCluster() {
-        return JournalGap.exists(state, observed)
-                && leader().filter(this::ledAsStandby)
-                        .filter(leader -> systems(leader.instance()).stream()
-                                .noneMatch(system ->
-                                        isPromoted(leader.instance(), lastLeaderUpTo(leader, system).stream())))
-                        .isPresent();
+    /** Whether the hosts show a standby cluster, whatever the journal and the inventory say. */
+    private boolean isStandbyCluster() {
+        return leader().filter(this::ledAsStandby)
+                .filter(leader -> systems(leader.instance()).stream()
+                        .noneMatch(system -> isPromoted(leader.instance(), lastLeaderUpTo(leader, system).stream())))
+                .isPresent();
     }
 
     /** Whether an adoption would promote a standby cluster only because neither the inventory nor the journal names its upstream. */
-    public boolean lacksUpstream() {
+    boolean lacksUpstream() {
         return knownUpstream().isEmpty() && isStandbyCluster();
+    }
+
+    /** Whether that adoption makes a standby cluster writable. */
+    public boolean isPromotedBy(ClusterAdopted adopted) {
+        return adopted.upstream().isEmpty() && isStandbyCluster();
     }
 
     /** A removal may have stopped it in a later epoch than its own. */

@@ -171,17 +171,19 @@ public final class JournalRecovery {
         }
         // Before the other waits that failover --force ends, because here that also promotes.
         if (consent.isEmpty() && found.lacksUpstream()) {
+            var remedy = state.leader().isPresent()
+                    ? "use a newer or an empty journal"
+                    : "declare its pg_upstream and apply again";
             return new Step.Wait(
-                    "it is a standby cluster; declare its pg_upstream and apply again. If the upstream stays down, `matriarch failover %s --force` promotes it"
-                            .formatted(state.name()));
+                    "it is a standby cluster; %s. If the upstream stays down, `matriarch failover %s --force` promotes it"
+                            .formatted(remedy, state.name()));
         }
         if (!EarlierData.concerns(state) && !earlier.mayHaveUnseenLeader()) {
             var candidate = consent.flatMap(ClusterCommand.Failover::candidate);
             return found.leader()
                     .map(leader -> candidate.stream().allMatch(leader.instance()::equals)
                             ? adopt(leader, false)
-                            : new Step.Wait("%s was the last leader, and is adopted first; leave out --candidate"
-                                    .formatted(leader.instance())))
+                            : new Step.Wait("%s was the last leader".formatted(leader.instance())))
                     .orElseGet(() -> new Step.Wait(
                             "neither etcd nor an agent names an instance of this cluster as the last primary"));
         }

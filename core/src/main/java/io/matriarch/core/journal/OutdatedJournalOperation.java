@@ -10,6 +10,8 @@ import io.matriarch.core.decision.Operation.Progress;
 import io.matriarch.core.decision.OperationEndings;
 import io.matriarch.core.decision.Requested;
 import io.matriarch.protocol.command.ClusterCommand;
+import io.matriarch.protocol.event.ClusterEvent;
+import io.matriarch.protocol.event.JournalEvents.ClusterAdopted;
 import io.matriarch.protocol.id.OperationId;
 import java.time.Duration;
 import java.util.List;
@@ -20,6 +22,7 @@ import java.util.stream.Stream;
 public record OutdatedJournalOperation(DecisionContext context, String obstacle) implements Operation {
 
     private static final Duration EXPECTED = Duration.ofMinutes(2);
+    private static final ClusterCommand.Failover FORCE = new ClusterCommand.Failover(Optional.empty(), true);
     private static final String UNREACHABLE_COMMITS =
             "any commit that no reachable member has, schedules, unfinished operations, and the rollback of an unconfirmed upgrade";
 
@@ -53,7 +56,9 @@ public record OutdatedJournalOperation(DecisionContext context, String obstacle)
 
     @Override
     public String whyNotReady(Requested requested) {
-        return obstacle;
+        return forced().filter(_ -> requested == Requested.FAILOVER)
+                .map(adopted -> "%s. With --force and no --candidate, %s leads".formatted(obstacle, adopted.leader()))
+                .orElse(obstacle);
     }
 
     @Override
@@ -88,13 +93,26 @@ public record OutdatedJournalOperation(DecisionContext context, String obstacle)
     @Override
     public List<Exit> otherExits() {
         return List.of(new Exit(
-                new ClusterCommand.Failover(Optional.empty(), true),
-                "matriarch failover %s --force".formatted(context.state().name()),
-                cost()));
+                FORCE, "matriarch failover %s --force".formatted(context.state().name()), cost(forced())));
     }
 
-    private String cost() {
-        return new FoundCluster(context.state(), context.observed(), context.now()).lacksUpstream()
+    /** What {@code failover --force} without a candidate would record. */
+    private Optional<ClusterAdopted> forced() {
+        return JournalRecovery.force(context, FORCE) instanceof Decision.Accepted accepted
+                ? adoptionAmong(accepted.events())
+                : Optional.empty();
+    }
+
+    private static Optional<ClusterAdopted> adoptionAmong(List<ClusterEvent> events) {
+        return events.stream()
+                .filter(ClusterAdopted.class::isInstance)
+                .map(ClusterAdopted.class::cast)
+                .findFirst();
+    }
+
+    private String cost(Optional<ClusterAdopted> adoption) {
+        var found = new FoundCluster(context.state(), context.observed(), context.now());
+        return adoption.filter(found::isPromotedBy).isPresent()
                 ? "its upstream, because it promotes this standby cluster; also " + UNREACHABLE_COMMITS
                 : UNREACHABLE_COMMITS;
     }
@@ -103,7 +121,7 @@ public record OutdatedJournalOperation(DecisionContext context, String obstacle)
     public Optional<Ending> answer(ClusterCommand command) {
         if (command instanceof ClusterCommand.Failover consent && consent.force()) {
             return JournalRecovery.force(context, consent) instanceof Decision.Accepted(var operation, var events)
-                    ? Optional.of(new Ending(operation, events, cost()))
+                    ? Optional.of(new Ending(operation, events, cost(adoptionAmong(events))))
                     : Optional.empty();
         }
         return command instanceof ClusterCommand.RemoveCluster(var deleteData) && !deleteData

@@ -197,7 +197,8 @@ public final class Planner {
                 || state.leader().isEmpty()) {
             plan.step("go on without the members that have not reported");
             plan.loseCommits("unreported", "any commit that only another member has");
-            if (new FoundCluster(state, plan.before.observed(), plan.before.now()).lacksUpstream()) {
+            var found = new FoundCluster(state, plan.before.observed(), plan.before.now());
+            if (plan.events(ClusterAdopted.class).anyMatch(found::isPromotedBy)) {
                 plan.step("promote this standby cluster; if its upstream still runs, both accept writes");
                 plan.loseCommits("upstream", "any commit of the upstream that has not arrived");
             }

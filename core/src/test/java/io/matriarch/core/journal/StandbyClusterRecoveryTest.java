@@ -14,6 +14,7 @@ import io.matriarch.protocol.id.Epoch;
 import io.matriarch.protocol.id.NodeAddress;
 import io.matriarch.protocol.id.OperationId;
 import io.matriarch.protocol.postgres.UpstreamSpec;
+import io.matriarch.protocol.report.PostgresReport.ServerRole;
 import io.matriarch.protocol.spec.ClusterSpec;
 import io.matriarch.protocol.wal.DiscardableWal;
 import io.matriarch.protocol.wal.LastLeader;
@@ -56,6 +57,7 @@ final class StandbyClusterRecoveryTest extends OutdatedJournal {
         findStandbys();
 
         assertThat(recorded).noneMatch(ClusterAdopted.class::isInstance);
+        assertThat(note(1)).contains("use a newer or an empty journal");
 
         accept(new ClusterCommand.Failover(Optional.empty(), true));
 
@@ -88,24 +90,14 @@ final class StandbyClusterRecoveryTest extends OutdatedJournal {
     }
 
     @Test
-    void anOldJournalTakesTheUpstreamOfAClusterThatHasBecomeAStandbySince() {
-        oldJournal();
-        findStandbys();
-
-        apply(withUpstream());
-
-        assertThat(adoption().upstream()).contains(UPSTREAM);
-        assertThat(adoption().epoch()).isEqualTo(FOURTH);
-        assertThat(state.isStandby()).isTrue();
-    }
-
-    @Test
-    void anOldJournalRefusesAnUpstreamForAClusterThatAcceptsWrites() {
+    void aJournalFromBeforeItBecameAStandbyAsksForAnotherJournalAndNotForADeletion() {
         oldJournal();
         hostsHave(1, 2, 3);
-        secondLeads();
+        report(2, FOURTH, ServerRole.STANDBY, 4);
 
-        assertThat(refusal(new ClusterCommand.Apply(withUpstream()))).contains("has data of its own");
+        assertThat(refusal(new ClusterCommand.Apply(withUpstream())))
+                .contains("use a newer or an empty journal")
+                .doesNotContain("--delete-data");
     }
 
     @Test
@@ -129,7 +121,7 @@ final class StandbyClusterRecoveryTest extends OutdatedJournal {
         findStandbys();
 
         assertThat(refusal(new ClusterCommand.Failover(Optional.of(instance(3)), true)))
-                .contains("`matriarch failover pg-test --force` promotes it");
+                .contains("With --force and no --candidate, pg-test-2 leads");
 
         accept(new ClusterCommand.Failover(Optional.of(instance(2)), true));
 

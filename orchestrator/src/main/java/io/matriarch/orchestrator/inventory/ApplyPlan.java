@@ -1,5 +1,6 @@
 package io.matriarch.orchestrator.inventory;
 
+import io.matriarch.core.cluster.ApplyDecider;
 import io.matriarch.orchestrator.defaults.ChangedDefaults;
 import io.matriarch.orchestrator.inventory.PlanStep.AddInstance;
 import io.matriarch.orchestrator.inventory.PlanStep.ChangeInstance;
@@ -268,11 +269,7 @@ public record ApplyPlan(List<PlanStep> steps) {
             if (Declarations.exists(state)
                     && !state.isStandby()
                     && state.leader().isPresent()) {
-                add(
-                        path,
-                        upstream.get().toString(),
-                        "an existing cluster cannot become a standby cluster; take pg_upstream out. To replace its data by a copy, and lose every row that only it has, run `matriarch remove %s --delete-data` first"
-                                .formatted(state.name()));
+                add(path, upstream.get().toString(), ApplyDecider.whyNoUpstream(state));
             } else if (!upstream.equals(state.upstream())
                     && declared.systemPasswords().size() < SystemPasswordReader.KEYS.size()
                     && !nodes.contains(upstream.get().address())) {
