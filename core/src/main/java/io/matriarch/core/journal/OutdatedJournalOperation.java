@@ -98,7 +98,7 @@ public record OutdatedJournalOperation(DecisionContext context, String obstacle)
 
     /** What {@code failover --force} without a candidate would record. */
     private Optional<ClusterAdopted> forced() {
-        return JournalRecovery.force(context, FORCE) instanceof Decision.Accepted accepted
+        return JournalRecovery.force(context.asPreview(), FORCE) instanceof Decision.Accepted accepted
                 ? adoptionAmong(accepted.events())
                 : Optional.empty();
     }
