@@ -34,6 +34,7 @@ BENCHMARKS = {
 PAGE = HOME / "docs" / "reference" / "benchmarks.md"
 CHART = HOME / "docs" / "failover.svg"
 QUIET_CORES = 0.15
+SOURCES = (":!docs", ":!*.md", ":!verdicts.tsv")
 PRODUCT = ("*/src/main/*", "pom.xml", "*/pom.xml", "console/*.json", "packaging", "matriarch")
 DESCRIPTION = """\
 Runs the benchmarks whose table in docs/reference/benchmarks.md is not of this commit, one at a time, each once the
@@ -60,11 +61,11 @@ def commit() -> str:
     """The last one that has changed the product."""
 
     def git(*words: str) -> str:
-        return subprocess.check_output(["git", *words, "--", *PRODUCT], cwd=HOME, text=True).strip()
+        return subprocess.check_output(["git", *words], cwd=HOME, text=True).strip()
 
-    if changed := git("status", "--porcelain"):
+    if changed := git("status", "--porcelain", "--", *SOURCES):
         raise LabError(f"all figures come from one commit, and this is not committed: {changed.splitlines()[0]}")
-    return git("log", "-1", "--format=%H")[:8]
+    return git("log", "-1", "--format=%H", "--", *PRODUCT)[:8]
 
 
 def busy_cores() -> float:
