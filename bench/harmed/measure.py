@@ -86,6 +86,8 @@ def measure(hosts: Hosts, system: System, key: str) -> Harm:
                 resumed = wait_until(lambda: writes.acknowledged_since(since), RESUME_S)
                 pause_s = round(writes.seen.outage(began, since), 2) if resumed else None
                 survived = direct(), pooled()
+                if resumed and not wait_until(lambda: monitor.now().has_primary(since), RESUME_S):
+                    raise LabError("writes have resumed, but no server says that it is the primary")
                 return Harm(key, system.title, postmaster.alive(), monitor.leader_changes > 0, *survived, pause_s)
 
 

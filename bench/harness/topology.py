@@ -58,6 +58,11 @@ class Topology:
             and all(sample.timeline is None and sample.receiving for sample in others)
         )
 
+    def has_primary(self, since: float) -> bool:
+        """By a sample that is newer than `since`. Until then, `leader_changes` may lack a promotion."""
+        sample = self.primary_sample()
+        return sample.timeline is not None and sample.at >= since
+
     def primary_sample(self) -> Sample:
         """The primary's last sample; an empty one while it is unreachable."""
         return self.samples.get(self.primary, Sample(0, None))

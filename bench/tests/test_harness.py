@@ -27,6 +27,13 @@ class TopologyTest(unittest.TestCase):
             topology.record("1", Sample(at, timeline=1))
         self.assertEqual((topology.primary, topology.leader_changes, topology.whole(1)), ("2", 1, False))
 
+    def test_has_no_primary_between_the_loss_of_one_and_the_sample_of_the_next(self) -> None:
+        topology = healthy()
+        topology.record("2", Sample(3, None))
+        self.assertFalse(topology.has_primary(since=2))
+        topology.record("2", Sample(4, timeline=2))
+        self.assertEqual((topology.has_primary(since=2), topology.leader_changes), (True, 1))
+
     def test_a_new_timeline_on_the_same_host_is_no_change_of_leader(self) -> None:
         topology = healthy()
         topology.record("1", Sample(2, timeline=2))
