@@ -88,13 +88,10 @@ public record ApplyDecider(ClusterState state, Observations observed, Instant no
         return new Decision.Accepted(promotion.map(PromotionStarted::operation).or(() -> rollout), events);
     }
 
-    /** The refusal of {@code pg_upstream} for a cluster that the journal knows as writable. */
+    /** The refusal of {@code pg_upstream}. It advises no deletion, since the journal may be older than the cluster. */
     public static String whyNoUpstream(ClusterState state) {
-        return state.isOutdated()
-                ? "the journal is older than %s, and does not know it as a standby cluster. If it is one, use a newer or an empty journal; otherwise take pg_upstream out"
-                        .formatted(state.name())
-                : "%1$s has data of its own, so it cannot become a standby cluster; take pg_upstream out. To replace its data by a copy, and lose every row that only it has, run `matriarch remove %1$s --delete-data` first"
-                        .formatted(state.name());
+        return "%s has data of its own according to the journal, so it cannot become a standby cluster; take pg_upstream out. If it is one already, use a newer or an empty journal"
+                .formatted(state.name());
     }
 
     private ClusterState after(List<ClusterEvent> events) {

@@ -152,6 +152,25 @@ class ApplyResourceTest {
     }
 
     @Test
+    void theRefusalOfAnUpstreamForAWritableClusterAdvisesNoDeletion() throws Exception {
+        var state = Scene.aCluster().state();
+        api.clusters.append(state.name(), new ClusterRegistered(state.name(), state.settings(), TestApi.START));
+        api.clusters.pretend(state);
+
+        var refused = apply(
+                INVENTORY
+                        .replace("pg-new", state.name().value())
+                        .replace("pg_role: primary", "pg_role: primary, pg_upstream: 10.9.9.9"),
+                false);
+
+        assertThat(refused.status()).isEqualTo(422);
+        assertThat(refused.response().body())
+                .contains("use a newer or an empty journal")
+                .doesNotContain("--delete-data");
+        assertThat(api.clusters.commands()).isEmpty();
+    }
+
+    @Test
     void aNewClusterHasNoSecretOfARemovedOneAndKeepsItsOwn() throws Exception {
         var operation = new OperationId("removal");
         api.secrets.put(NEW, "role/former", new Secret("hunter1"));
