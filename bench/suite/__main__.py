@@ -29,7 +29,7 @@ BENCHMARKS = {
     "commands": "commands",
     "fleet": "fleet --clusters 1000 100 5 --unreachable 0 --idle 5 --out",
     "spread": "fleet --clusters 150 --orchestrators 2 --unreachable 0 --out",
-    "storm": "fleet --clusters --unreachable 0 --real 12 --out",
+    "storm": "fleet --clusters --unreachable 0 --real 4 --out",
 }
 PAGE = HOME / "docs" / "reference" / "benchmarks.md"
 CHART = HOME / "docs" / "failover.svg"
