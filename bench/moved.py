@@ -5,13 +5,14 @@ import re
 import statistics
 import subprocess
 import sys
+import tempfile
 import time
 from collections.abc import Callable
 from pathlib import Path
 
 from compare import HOME, SYSTEMS, say
 from harness.commands import LabError
-from harness.hosts import Hosts, session
+from harness.hosts import Hosts, install_side_by_side, session
 from harness.options import at_least
 
 # Writes to the first server that accepts it. At the end of its input it prints the longest time between two commits.
@@ -100,8 +101,8 @@ class Bench:
         self.here("drop database shop with (force)")
         return figures
 
-    def roll_back_once(self, major: int) -> dict[str, float]:
-        self.hosts.cluster("cli", "upgrade", "pg-test", "--to", str(major), "--reversible")
+    def roll_back_once(self) -> dict[str, float]:
+        self.hosts.cluster("cli", "upgrade", "pg-test", "--to=18", "--reversible")
         service = [f"host={self.hosts.address('2')} port=5433"]
         pause = self.pause(service, "upgrade", "pg-test", "--rollback")
         deadline = time.monotonic() + 180
@@ -129,7 +130,6 @@ def main() -> int:
     add("--scale", type=at_least(1), default=20, metavar="N", help="pgbench's, 15 MB each (default 20)")
     add("--jobs", type=at_least(1), default=2, metavar="N", help="of both copies (default 2)")
     add("--samples", type=at_least(1), default=3, metavar="N", help="runs of each (default 3)")
-    add("--to", type=at_least(15), metavar="MAJOR", help="also roll back from this version, which is beside PG_BIN")
     add("--product", type=Path, default=HOME, metavar="PATH", help="the jar or checkout (default: this checkout)")
     asked = parser.parse_args()
     figures: dict[str, list[float]] = {}
@@ -140,15 +140,16 @@ def main() -> int:
             figures.setdefault(name, []).append(value)
 
     try:
-        with session(asked.product.resolve()) as hosts:
+        with tempfile.TemporaryDirectory() as versions, session(asked.product.resolve()) as hosts:
+            install_side_by_side(hosts, Path(versions))
             hosts.build(SYSTEMS["matriarch-default"])
             bench = Bench(hosts, asked.jobs)
             bench.start_source(asked.tables, asked.scale)
             for _ in range(asked.samples):
                 note(bench.import_once())
             hosts.psql("1", WRITTEN, "alter table w replica identity full")
-            for _ in range(asked.samples if asked.to else 0):
-                note(bench.roll_back_once(asked.to))
+            for _ in range(asked.samples):
+                note(bench.roll_back_once())
     except KeyboardInterrupt:
         return 130
     except (LabError, OSError, subprocess.SubprocessError) as error:

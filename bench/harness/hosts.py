@@ -112,6 +112,15 @@ class Hosts(Lab):
         return machine() | {"commit": commit, "versions": versions}
 
 
+def install_side_by_side(hosts: Hosts, directory: Path) -> None:
+    """Matriarch looks for the new version beside the old one."""
+    directory.chmod(0o755)
+    old = directory / hosts.pg_bin.parent.name
+    old.symlink_to(hosts.pg_bin.parent)
+    (directory / "18").symlink_to(Path(os.environ["NEW_PG_BIN"]).parent)
+    hosts.environment["PG_BIN"] = str(old / "bin")
+
+
 @contextlib.contextmanager
 def session(product: Path) -> Iterator[Hosts]:
     """Locks the hosts and pins the build. However the run ends, its processes, disks and files are removed."""

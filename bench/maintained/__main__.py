@@ -1,7 +1,6 @@
 """The command line of `bench/maintenance`."""
 
 import argparse
-import os
 import sys
 import tempfile
 import time
@@ -11,7 +10,7 @@ from statistics import median
 
 from compare import HOME, chosen_of, say
 from harness.commands import LabError
-from harness.hosts import Hosts, session
+from harness.hosts import Hosts, install_side_by_side, session
 from harness.monitor import Monitor
 from harness.options import at_least
 from harness.pgbench import initialize
@@ -45,15 +44,6 @@ def options() -> argparse.Namespace:
     add("--product", type=Path, default=HOME, metavar="PATH", help="the jar or checkout (default: this checkout)")
     add("--logs", type=Path, default=HOME / "target" / "maintenance", metavar="DIR", help="where logs are saved")
     return parser.parse_args()
-
-
-def install_side_by_side(hosts: Hosts, directory: Path) -> None:
-    """Matriarch looks for the new version beside the old one."""
-    directory.chmod(0o755)
-    old = directory / hosts.pg_bin.parent.name
-    old.symlink_to(hosts.pg_bin.parent)
-    (directory / "18").symlink_to(Path(os.environ["NEW_PG_BIN"]).parent)
-    hosts.environment["PG_BIN"] = str(old / "bin")
 
 
 def await_standbys(hosts: Hosts) -> None:

@@ -28,7 +28,7 @@ BENCHMARKS = {
     "scrape": "scrape --samples 3",
     "activity": "activity",
     "commands": "commands",
-    "import": "import --to 18",
+    "import": "import",
     "fleet": "fleet --clusters 500 100 5 --unreachable 0 --idle 5 --out",
     "spread": "fleet --clusters 150 --orchestrators 2 --unreachable 0 --out",
     "storm": "fleet --clusters --unreachable 0 --real 4 --out",
