@@ -32,7 +32,7 @@ scrape_configs:
       - { target_label: job, replacement: node }
       - { action: labeldrop, regex: cls|ins }
 
-  # The orchestrators. If they require a token, as the packaged configuration does, add authorization: { credentials_file: FILE }
+  # The orchestrators. They require a token, so add authorization: { credentials_file: FILE }
   # with the output of: matriarch token create prometheus --expires 365d
   - job_name: matriarch
     # With matriarch.http.tls, add tls_config: { ca_file: ... }

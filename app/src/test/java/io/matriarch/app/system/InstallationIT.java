@@ -47,7 +47,7 @@ final class InstallationIT {
     private final TestDnsmasq dns;
     private final TestLoki loki;
 
-    InstallationIT(@TempDir Path directory) throws IOException {
+    InstallationIT(@TempDir Path directory) throws IOException, InterruptedException {
         demo = RunningDemo.start();
         prometheus = TestPrometheus.start(directory, demo);
         dns = TestDnsmasq.start(directory, demo);
@@ -133,14 +133,18 @@ final class InstallationIT {
     /** A rolling restart ends with a switchover, too. Also those who have stayed where they were when the leader went the first time. */
     @Test
     @Order(3)
-    void clientsBehindThePoolerSeeNoErrorInASwitchoverAndARollingRestart() throws Exception {
+    void transactionPoolingHidesASwitchoverAndARollingRestart() throws Exception {
+        var inventory = demo.directory().resolve("inventory.yml");
+        Files.writeString(
+                inventory,
+                Files.readString(inventory).replace("pg_users:", "pgbouncer_poolmode: transaction\n        pg_users:"));
+        assertThat(demo.run("apply", inventory.toString()).exit()).isZero();
         var host = demo.instances().path(0).path("host").asText();
         assertThat(pgbench(host, 5436, "--initialize", "--quiet").waitFor()).isZero();
 
         var clients = pgbench(host, 5433, "--no-vacuum", "--client=4", "--rate=100", "--time=600", "--progress=1");
         // It is refused until the last leader is a standby again, or another is ready.
         eventually(() -> demo.run("switchover", "pg-demo").exit() == 0);
-        var inventory = demo.directory().resolve("inventory.yml");
         var other = Files.readString(inventory)
                 .replace(
                         "pgbackrest_enabled: false",

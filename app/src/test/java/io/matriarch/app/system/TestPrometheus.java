@@ -37,8 +37,12 @@ public final class TestPrometheus implements AutoCloseable {
         this.address = address;
     }
 
-    static TestPrometheus start(Path directory, RunningDemo demo) throws IOException {
-        return start(directory, demo.targets(), UnaryOperator.identity());
+    static TestPrometheus start(Path directory, RunningDemo demo) throws IOException, InterruptedException {
+        var created = demo.run("token", "create", "prometheus", "--expires", "365d");
+        assertThat(created.exit()).isZero();
+        var token = Files.writeString(directory.resolve("prometheus.token"), created.out());
+        var authorization = "authorization: { credentials_file: %s }\n    ".formatted(token);
+        return start(directory, demo.targets(), text -> text.replace("honor_labels:", authorization + "honor_labels:"));
     }
 
     /** @param edit is applied to the text of the configuration and to that of the rules */
