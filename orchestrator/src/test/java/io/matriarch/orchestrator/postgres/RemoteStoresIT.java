@@ -82,7 +82,7 @@ final class RemoteStoresIT {
     @Test
     void aPlanNamesTheBackupsThatPgBackRestThenExpires() throws Exception {
         var path = "path: " + stores.directory + "/kept";
-        try (var cluster = BackedUpServers.of(stores, repository(path))) {
+        try (var cluster = BackedUpServers.of(stores, repository(path + ", retention_full: off"))) {
             for (var type : List.of(BackupType.FULL, BackupType.INCR, BackupType.FULL, BackupType.FULL)) {
                 LocalServers.assertDone(cluster.backup(type));
             }
