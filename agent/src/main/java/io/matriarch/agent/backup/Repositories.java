@@ -234,7 +234,7 @@ public final class Repositories {
 
     private BackupCatalog.Repository await(
             BackrestRepository repository, FutureTask<BackupCatalog.Repository> task, Deadline deadline) {
-        var why = "it is still being listed; try again";
+        var why = BackupCatalog.Repository.STILL_LISTED;
         try {
             return task.get(deadline.leftOrAtLeast(Duration.ZERO).toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException cancelled) {

@@ -122,7 +122,33 @@ public record RestorePlanner(
             }
             plans = left;
         }
+        var slow = hostsStillListing(plans.getFirst().repository());
+        if (meansNewest(asked) && !slow.isEmpty()) {
+            return new Choice.None(
+                    "%s is still being listed on %s, and may have newer data there; try again, or take what %s has with --instance"
+                            .formatted(
+                                    plans.getFirst().repository(),
+                                    String.join(", ", slow),
+                                    plans.getFirst().host()));
+        }
         return new Choice.Found(plans);
+    }
+
+    /** Replay verifies every other target. These end wherever the chosen host's repository does. */
+    private static boolean meansNewest(RestoreSpec asked) {
+        return asked.target() instanceof RecoveryTarget.EndOfWal
+                || (asked.target() instanceof RecoveryTarget.EndOfBackup
+                        && asked.backup().isEmpty());
+    }
+
+    private List<String> hostsStillListing(String repository) {
+        return catalogs.entrySet().stream()
+                .filter(host -> host.getValue().repositories().stream()
+                        .filter(one -> one.name().equals(repository))
+                        .flatMap(one -> one.problem().stream())
+                        .anyMatch(BackupCatalog.Repository.STILL_LISTED::equals))
+                .map(host -> host.getKey().toString())
+                .toList();
     }
 
     private Choice none(String why) {

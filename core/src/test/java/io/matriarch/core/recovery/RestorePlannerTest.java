@@ -42,6 +42,7 @@ final class RestorePlannerTest {
     private String secondName = "repo2";
     private TimelineLog log = LOG;
     private String repositoryName = "repo1";
+    private BackupCatalog otherHost = BackupCatalog.unknown("its agent is unreachable");
     private final List<SystemArchive.Fork> forks = new ArrayList<>(List.of(fork(2, 1, 15), fork(3, 2, 40)));
 
     @ParameterizedTest
@@ -88,6 +89,36 @@ final class RestorePlannerTest {
         assertThat(plan(new RestoreSpec(
                         new RecoveryTarget.EndOfWal(), Optional.empty(), Optional.of(new Timeline(1)), false)))
                 .startsWith("20 on 1");
+    }
+
+    @Test
+    void theNewestStateIsNotTakenFromAMirrorWhileAnotherHostIsStillListing() {
+        otherHost = unread("repo1", BackupCatalog.Repository.STILL_LISTED);
+
+        assertThat(List.of(
+                        plan(RestoreSpec.to(new RecoveryTarget.EndOfWal())),
+                        plan(RestoreSpec.to(new RecoveryTarget.EndOfBackup()))))
+                .allSatisfy(why -> assertThat(why)
+                        .startsWith("repo1 is still being listed on " + Scene.instance(1))
+                        .endsWith("take what %s has with --instance".formatted(Scene.instance(2))));
+        assertThat(plan(at(65))).startsWith("40 on 3");
+        assertThat(plan(named(40))).startsWith("40 on 2");
+    }
+
+    @Test
+    void aBrokenRepositoryOrAnotherSlowOneDoesNotHoldUpTheLatest() {
+        for (var other :
+                List.of(unread("repo1", "no such file"), unread("repo2", BackupCatalog.Repository.STILL_LISTED))) {
+            otherHost = other;
+            assertThat(plan(RestoreSpec.to(new RecoveryTarget.EndOfWal()))).startsWith("40 on 3");
+        }
+    }
+
+    private static BackupCatalog unread(String repository, String why) {
+        return new BackupCatalog(
+                List.of(new BackupCatalog.Repository(repository, List.of(), Optional.of(why))),
+                List.of(),
+                Optional.empty());
     }
 
     @Test
@@ -295,7 +326,7 @@ final class RestorePlannerTest {
         return new RestorePlanner(
                 new TreeMap<>(Map.of(
                         Scene.instance(1),
-                        BackupCatalog.unknown("its agent is unreachable"),
+                        otherHost,
                         Scene.instance(2),
                         new BackupCatalog(List.of(repository, second), List.of(14, 15), Optional.empty()))),
                 log,

@@ -187,6 +187,11 @@ public record RestoreResource(RestorePlanning planning) {
                             warnings.add("the WAL ends at %s, and there may be more in what cannot be read: %s"
                                     .formatted(plan.reach().archivedAt(), problem)));
         }
+        if (asked.restoration().target() instanceof RecoveryTarget.EndOfBackup
+                && asked.restoration().backup().isEmpty()) {
+            planner.problems()
+                    .forEach(problem -> warnings.add("there may be a newer backup in what cannot be read: " + problem));
+        }
         if (asked.restoration().target() instanceof RecoveryTarget.EndOfWal && plan.lacksKnownWal()) {
             warnings.add("recovery ends at %s, because the archive lacks %s".formatted(plan.end(), plan.missing()));
         }

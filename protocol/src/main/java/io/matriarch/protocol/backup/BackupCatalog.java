@@ -57,6 +57,9 @@ public record BackupCatalog(
             Optional<String> problem,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Integer> omitted) {
 
+        /** The problem of a repository whose listing has taken too long, and goes on. */
+        public static final String STILL_LISTED = "it is still being listed; try again";
+
         public Repository(String name, List<SystemArchive> archives, Optional<String> problem) {
             this(name, archives, problem, Optional.empty());
         }
