@@ -4,12 +4,10 @@ import json
 import re
 import shutil
 import time
-from collections.abc import Callable
 from contextlib import closing
 from datetime import datetime
 from pathlib import Path
 from statistics import median
-from typing import Any
 
 from aged import repository
 from aged.cluster import NAME, TIMEOUT_S, Cluster
@@ -23,7 +21,6 @@ from harness.trial import Trials
 CONSOLE = f"http://127.0.0.1:7400/ui/#/clusters/{NAME}"
 PG_RTO_S = 30
 LOOK_S = 35  # by then each agent has read the repository, and a new primary has begun its backup
-FIRST_LISTING_S = 120
 
 
 def require(holds: object, what: str) -> None:
@@ -74,24 +71,13 @@ def promotion_s(cluster: Cluster, runs: int) -> float:
     return median((end - start).total_seconds() for start, end in sorted(spans)[-runs:])
 
 
-def complete_listing(read: Callable[[], str], limit_s: float) -> dict[str, Any]:
-    """A host's first listing goes on when the command's 30 s are over. Any other problem is a failure."""
-    began = time.monotonic()
-    while True:
-        listed: dict[str, Any] = json.loads(read())
-        problems, seconds = listed["problems"], time.monotonic() - began
-        if not problems:
-            say(f"all hosts have listed the repository after {seconds:.0f} s")
-            return listed
-        require(all("still being listed" in problem for problem in problems) and seconds < limit_s, str(problems))
-
-
 def views(cluster: Cluster) -> None:
     say("list, risk, backups and the console")
     require(cluster.matriarch("list").count("streaming") == 2, "list does not show two standbys")
     risk = cluster.matriarch("risk", "--output=json", check=False)
     require('"wraparound"' in risk and "archive-gap" not in risk, risk)
-    listed = complete_listing(lambda: cluster.matriarch("backups", "--ranges", "--output=json"), FIRST_LISTING_S)
+    listed = json.loads(cluster.matriarch("backups", "--ranges", "--output=json"))
+    require(not listed["problems"], str(listed["problems"]))
     require(len(listed["backups"]) + listed["omitted"] > repository.HOURS, "backups are not counted")
     require("offline" in json.dumps(listed["backups"]), "the offline backup is not listed with its reason")
     browser = ["chromium", "--headless", "--no-sandbox", f"--user-data-dir={cluster.hosts.directory}/browser"]
